@@ -30,13 +30,19 @@ public sealed record PlannedRepair(ulong ShardId, string Collection)
     /// <summary>Whether this or an earlier scrub has seen the copy hold something that the others do not.</summary>
     public bool MayLoseWrites { get; init; }
 
-    /// <summary>The request for the driver; null if there is a refusal, or the repair is under way.</summary>
+    /// <summary>The request for the driver; null for none. Beside a refusal, it only accepts the loss.</summary>
     internal CopyToRepair? Request { get; init; }
 
     /// <summary>Describes the repair, and what it would lose.</summary>
     public string Describe()
     {
-        if (Refusal is not null)
+        if (Request is { OnlyAcceptLoss: true })
+        {
+            return $"Shard {ShardId} is not repaired now: {Refusal}. But the copy on worker {WorkerId} is given up, "
+                + $"so a drain or the replacement of that worker may erase it. {DescribeLoss()}";
+        }
+
+        if (Refusal is not null && Damage is null)
         {
             return $"Shard {ShardId} is not repaired: {Refusal}.";
         }
@@ -49,9 +55,14 @@ public sealed record PlannedRepair(ulong ShardId, string Collection)
                 : Progress;
         }
 
+        var finding = $"Shard {ShardId} of '{VisibleText.Of(Collection)}': the copy on worker {WorkerId} {Damage}.";
+        if (Refusal is not null)
+        {
+            return $"{finding} It is not replaced, because {Refusal}. {DescribeLoss()}";
+        }
+
         var way = RemovesFirst ? "is removed first, and the shard is then filled up" : "is replaced by a move";
-        return $"Shard {ShardId} of '{VisibleText.Of(Collection)}': the copy on worker {WorkerId} {Damage}. "
-            + $"It {way}. {DescribeLoss()}";
+        return $"{finding} It {way}. {DescribeLoss()}";
     }
 
     private string DescribeLoss() => this switch

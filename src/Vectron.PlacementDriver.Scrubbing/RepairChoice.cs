@@ -6,7 +6,8 @@ namespace Vectron.PlacementDriver.Scrubbing;
 /// <param name="shard">The shard after its scrub, from a listing that says what a repair would do.</param>
 /// <param name="results">The scrub's results for its replicas. After a dry run, the driver does not know them.</param>
 /// <param name="scrubbedEpoch">The shard's epoch during the scrub.</param>
-internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulong scrubbedEpoch)
+/// <param name="order">What may be given up.</param>
+internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulong scrubbedEpoch, RepairOrder order)
 {
     private readonly PlannedRepair blank = new(shard.ShardId, shard.Collection);
 
@@ -16,8 +17,28 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
     private bool IsUnderWay => shard.RepairState is RepairState.UnderWay or RepairState.AwaitsScrub;
 
     /// <summary>Plans the repair; null if there is nothing to repair or to report.</summary>
-    /// <param name="workerId">The only worker whose copy may be given up; null to go by the findings.</param>
-    public PlannedRepair? Plan(ulong? workerId)
+    public PlannedRepair? Plan()
+    {
+        var repair = PlanRepair();
+        var named = Array.Find(Damaged, copy => copy.WorkerId == order.WorkerId && copy.Disputed);
+        if (repair?.Refusal is null || named is null || !order.AcceptsLoss)
+        {
+            return repair;
+        }
+
+        // The driver keeps such a copy from every move, so the operator's word counts even where no repair can follow.
+        var request = CreateRequest(named);
+        request.OnlyAcceptLoss = true;
+        return repair with
+        {
+            WorkerId = named.WorkerId,
+            IdsAtRisk = FindResult(named)?.IdsAtRisk ?? [],
+            MayLoseWrites = true,
+            Request = request,
+        };
+    }
+
+    private PlannedRepair? PlanRepair()
     {
         // A move makes its new copy unreadable for a while, so a running repair need not be compared.
         if (IsUnderWay)
@@ -30,7 +51,7 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
             return blank with { Refusal = $"the copy on worker {unread.WorkerId} was not checked: {unread.Failure}" };
         }
 
-        if (workerId is not null)
+        if (order.WorkerId is { } workerId)
         {
             return Array.Find(Damaged, copy => copy.WorkerId == workerId) is { } named ? Plan(named) : null;
         }
@@ -89,6 +110,12 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
             return distrusted;
         }
 
+        // Only the counts can blame one copy without a mark.
+        if (Damaged is [var outvoted])
+        {
+            return outvoted;
+        }
+
         // Where copies differ, only the operator can say which is wrong.
         var areOnlyIndexesPoor =
             Damaged.All(copy => copy.PoorIndex) && results.All(result => result.DifferingIds.IsEmpty);
@@ -108,22 +135,26 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
             return repair with { Refusal = refusal };
         }
 
-        return repair with
+        repair = repair with
         {
             RemovesFirst = copy.RepairRemovesFirst,
             Damage = DescribeDamage(copy, result),
             IdsAtRisk = result.IdsAtRisk,
             MayLoseWrites = copy.Disputed,
-            Request = new CopyToRepair
-            {
-                ShardId = shard.ShardId,
-                WorkerId = copy.WorkerId,
-                Epoch = scrubbedEpoch,
-                AcceptLoss = copy.Disputed,
-                AtRiskPerMille = result.AtRiskPerMille,
-            },
         };
+        return copy.Disputed && !order.AcceptsLoss
+            ? repair with { Refusal = "that needs --accept-loss" }
+            : repair with { Request = CreateRequest(copy) };
     }
+
+    private CopyToRepair CreateRequest(CopyDescription copy) => new()
+    {
+        ShardId = shard.ShardId,
+        WorkerId = copy.WorkerId,
+        Epoch = scrubbedEpoch,
+        AcceptLoss = copy.Disputed,
+        AtRiskPerMille = FindResult(copy)?.AtRiskPerMille ?? 0,
+    };
 
     private string? FindRefusal(CopyDescription copy)
     {
@@ -149,7 +180,7 @@ internal sealed class RepairChoice(ShardCopies shard, CopyResult[] results, ulon
     {
         CopyStatus.Ok when copy.Marked => "was marked by an earlier scrub",
         CopyStatus.Ok when !copy.Proven => "is unverified",
-        CopyStatus.Ok => "differed from another copy in an earlier scrub",
+        CopyStatus.Ok => "has differed from another copy in its count, or in an earlier scrub",
         _ => result.DescribeStatus(),
     };
 

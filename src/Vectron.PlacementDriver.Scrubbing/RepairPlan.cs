@@ -31,24 +31,24 @@ public sealed record RepairPlan(ImmutableArray<PlannedRepair> Repairs)
     /// <param name="admin">The driver's client.</param>
     /// <param name="shards">The shards as they were listed for the scrub.</param>
     /// <param name="scrub">The outcome of that scrub.</param>
-    /// <param name="workerId">The only worker whose copies may be given up; null to go by the findings.</param>
+    /// <param name="order">What may be given up.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
     public static async Task<RepairPlan> CreateAsync(
         PlacementDriverAdmin admin,
         IEnumerable<ShardCopies> shards,
         ScrubOutcome scrub,
-        ulong? workerId,
+        RepairOrder order,
         CancellationToken cancellationToken)
     {
         var epochs = FindEpochsOfConcern(shards, scrub);
         var listed = await CopyListing.ReadListedAsync(admin, epochs.Keys, cancellationToken);
-        return Create(epochs, scrub, listed, workerId);
+        return Create(epochs, scrub, listed, order);
     }
 
     /// <summary>Does the same for a caller that has listed the shards again, by their ids, after the scrub.</summary>
     public static RepairPlan Create(
-        IEnumerable<ShardCopies> shards, ScrubOutcome scrub, IEnumerable<ShardCopies> listed, ulong? workerId) =>
-        Create(FindEpochsOfConcern(shards, scrub), scrub, listed, workerId);
+        IEnumerable<ShardCopies> shards, ScrubOutcome scrub, IEnumerable<ShardCopies> listed, RepairOrder order) =>
+        Create(FindEpochsOfConcern(shards, scrub), scrub, listed, order);
 
     /// <summary>Returns the calls that ask the driver for the repairs.</summary>
     public IEnumerable<RepairCopiesRequest> CreateRequests() => Requested.Select(repair => repair.Request!)
@@ -84,11 +84,11 @@ public sealed record RepairPlan(ImmutableArray<PlannedRepair> Repairs)
             .ToDictionary(shard => shard.ShardId, shard => shard.Epoch);
 
     private static RepairPlan Create(
-        Dictionary<ulong, ulong> epochs, ScrubOutcome scrub, IEnumerable<ShardCopies> listed, ulong? workerId)
+        Dictionary<ulong, ulong> epochs, ScrubOutcome scrub, IEnumerable<ShardCopies> listed, RepairOrder order)
     {
         var results = scrub.Copies.ToLookup(copy => copy.ShardId);
         var repairs = listed.Where(shard => epochs.ContainsKey(shard.ShardId)).Select(shard =>
-            new RepairChoice(shard, [.. results[shard.ShardId]], epochs[shard.ShardId]).Plan(workerId));
+            new RepairChoice(shard, [.. results[shard.ShardId]], epochs[shard.ShardId], order).Plan());
         return new RepairPlan([.. repairs.OfType<PlannedRepair>()]);
     }
 }

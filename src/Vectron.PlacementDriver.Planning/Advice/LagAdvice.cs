@@ -30,6 +30,16 @@ internal static class LagAdvice
         return replica.IsCatchingUp ? FindLagOfTarget(replica) : replica.Lag;
     }
 
+    /// <summary>Whether a replica has been behind for as long as a silent one takes to die.</summary>
+    public static bool HasLastedTooLong(Replica replica) =>
+        replica is { TakesPart: true, Lag: { } lag }
+        && replica.State.ClockUnixMs - lag.SinceUnixMs >= replica.State.Settings.EffectiveDownAfterMs;
+
+    /// <summary>Returns the advice for a lag that <see cref="HasLastedTooLong"/>.</summary>
+    public static string AdviseIfTooLong(ulong shardId, ulong workerId) =>
+        "if its index still rises, pause the writes until it has caught up, and give the workers a longer log. "
+        + $"Otherwise give it {HangAdvice.Setting}, and {StrandedAdvice.For(shardId, workerId)}";
+
     /// <summary>Returns the advice for the worst of some lags, as a clause.</summary>
     public static string Advise(IPlacementState state, IReadOnlyList<LagRecord> lags)
     {

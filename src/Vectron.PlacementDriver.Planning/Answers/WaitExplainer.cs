@@ -34,6 +34,7 @@ internal static class WaitExplainer
             WaitReason.NotIntact => ExplainNotIntact(shard, workerId),
             WaitReason.NeedsOperator => ExplainRunningReplica(snapshot, shard),
             WaitReason.Repair or WaitReason.Disputed or WaitReason.Learner => Wording.ToSentence(wait.Obstacle!),
+            WaitReason.Outsider => ExplainOutsider(snapshot, workerId),
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, workerId),
             WaitReason.LeaderIndex => Wording.ToSentence(LeaderIndexRule.FindObstacle(snapshot, shard)!),
             WaitReason.WorkerChanged => ExplainChangedWorker(snapshot, workerId),
@@ -70,6 +71,15 @@ internal static class WaitExplainer
         new RepairOutlook(snapshot).FindNeedForOperator(shard) is { } need
             ? Wording.ToSentence(need.Reason)
             : "A replica is hung or may lack vectors, and the driver does not replace it unasked.";
+
+    private static string ExplainOutsider(PlacementSnapshot snapshot, ulong workerId)
+    {
+        var cause = InvariantText.Of($"Its replica on worker {workerId} is outside its group, ")
+            + "so a new voter would stop the writes until it has its copy.";
+        var timeout = Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs);
+        var outlook = $" After {timeout} outside, its drain removes it first.";
+        return snapshot.Workers[workerId].IsDraining ? cause + outlook : cause;
+    }
 
     private static string ExplainBusy(PlacementSnapshot snapshot, Shard shard)
     {
@@ -187,8 +197,9 @@ internal static class WaitExplainer
             return explanation;
         }
 
-        // The text of CopyUnproven already says that a new replica might be empty.
-        var caveat = reason.Code == MessageCode.CopyUnproven ? "" : ", but its replacement might be empty";
+        // These two texts already say what may be lost.
+        var needsCaveat = reason.Code is not (MessageCode.CopyUnproven or MessageCode.RepairMayLoseWrites);
+        var caveat = needsCaveat ? ", but its replacement might be empty" : "";
         return InvariantText.Of($"{explanation} Bring worker {workerId} back. ")
             + InvariantText.Of($"If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'{caveat}.");
     }

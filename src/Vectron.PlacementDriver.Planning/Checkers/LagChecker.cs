@@ -36,12 +36,13 @@ internal sealed class LagChecker : WorkerChecker
         var upTo = lags.Length == 1 ? "" : "up to ";
         var entryCount = lags.Max(lag => lag.EntryCount);
 
-        // A move's target is an extra replica, so its lag does not degrade the cluster.
+        // A move's target is an extra replica, so its lag is no fault, and does not degrade the cluster.
+        var strandedId = replicas.Where(LagAdvice.HasLastedTooLong).Select(each => each.Shard.Id).FirstOrDefault();
         return new Violation(
-            Severity.Warning,
+            strandedId == 0 ? Severity.Warning : Severity.Error,
             $"{DescribeWorker(worker)} has been behind in {shards} for {duration}, "
                 + InvariantText.Of($"now by {upTo}{entryCount} log entries: routes avoid a replica that is behind"),
-            LagAdvice.Advise(snapshot, lags),
+            strandedId == 0 ? LagAdvice.Advise(snapshot, lags) : LagAdvice.AdviseIfTooLong(strandedId, worker.Id),
             DegradesCluster: replicas.Any(replica => replica.IsBehind));
     }
 }

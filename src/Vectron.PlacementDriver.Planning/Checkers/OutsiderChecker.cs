@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.Answers;
@@ -43,6 +44,13 @@ internal sealed class OutsiderChecker : ShardChecker
         var snapshot = context.Snapshot;
         var problem = $"{DescribeOutsiders(snapshot, shardIds)} of {Wording.FormatShards(shardIds)}: "
             + "a replica that names no leader neither votes nor serves";
+        var replicas = shardIds.SelectMany(id => snapshot.GetReplicas(snapshot.Shards[id])).Where(IsLastingOutsider);
+        if (replicas.Where(replica => replica.IsStranded).Take(1).ToArray() is [var stranded])
+        {
+            var steps = StrandedAdvice.For(stranded.Shard.Id, stranded.WorkerId);
+            return new Violation(Severity.Error, problem, steps) { Essential = steps };
+        }
+
         var openingIds = shardIds
             .Where(id => snapshot.GetReplicas(snapshot.Shards[id]).Any(OpeningReplicas.Include))
             .ToArray();

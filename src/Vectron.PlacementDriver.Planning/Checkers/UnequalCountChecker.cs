@@ -28,9 +28,12 @@ internal sealed class UnequalCountChecker : ShardChecker
     {
         var shard = context.Snapshot.Shards[shardIds[0]];
         var repair = InvariantText.Of($"'vectron-pd repair --shard {shard.Id} --worker ID'");
+        var effect = shard.CountDifference!.Outliers is { } outliers
+            ? $"; routes avoid {Wording.FormatWorkers([.. outliers.Select(outlier => outlier.WorkerId)])}"
+            : "";
         return new Violation(
             Severity.Warning,
-            $"the copies of {Wording.FormatShards(shardIds)} differ: {RecordComparedCounts.Describe(shard)}",
+            $"the copies of {Wording.FormatShards(shardIds)} differ: {RecordComparedCounts.Describe(shard)}{effect}",
             "run " + ShellCommand.Of("scrub", shard.Collection) + ". A sample can miss a few vectors. If it finds "
                 + $"nothing, compare the counts with your source, and name the wrong copy with {repair}");
     }

@@ -22,7 +22,7 @@ internal static class CopyRemovalRank
             SurplusRule.MayLackVectors(replica),
             GetCompleteness(replica),
             replica.IsNewcomer,
-            replica.IsMarked,
+            replica.IsOutvoted,
             !replica.IsProven,
             SurplusRule.CountBetterCopies(replica),
             GetLatePosition(replica),

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Shards;
-using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Planning.Copies;
@@ -27,8 +27,8 @@ public sealed class CountComparison
         var reports = heartbeats.SelectMany(ReadReports).ToLookup(report => report.ShardId);
         foreach (var group in reports)
         {
-            // A move's newcomer may report an index before its vectors, and a leaving replica stands still.
-            if (state.FindShard(group.Key) is { Retiring: false, Move: null } shard
+            if (state.FindShard(group.Key) is { Retiring: false } shard
+                && (shard.Move is null || FindsOutliers(state))
                 && Judge(state, shard, group) is { } change
                 && changes.Count < RecordComparedCounts.MaxShards)
             {
@@ -44,40 +44,37 @@ public sealed class CountComparison
         return changes.ToImmutable();
     }
 
-    private static IEnumerable<Report> ReadReports(RecordHeartbeat heartbeat) => heartbeat.ShardLoads.Join(
+    private static IEnumerable<CountReport> ReadReports(RecordHeartbeat heartbeat) => heartbeat.ShardLoads.Join(
         heartbeat.Progress.Where(progress => progress.AppliedIndex > 0),
         load => load.ShardId,
         progress => progress.ShardId,
-        (load, progress) => new Report(load.ShardId, heartbeat.WorkerId, progress.AppliedIndex, load.Vectors));
+        (load, progress) => new CountReport(load.ShardId, heartbeat.WorkerId, progress.AppliedIndex, load.Vectors));
 
-    private ComparedCounts? Judge(PlacementSnapshot state, Shard shard, IEnumerable<Report> reports)
+    private static bool FindsOutliers(PlacementSnapshot state) => state.FeatureLevel >= Level14.OutlyingCounts;
+
+    private ComparedCounts? Judge(PlacementSnapshot state, Shard shard, IEnumerable<CountReport> reports)
     {
-        if (shard.CountDifference is { } stored)
-        {
-            unequalRounds.Remove(shard.Id);
-            var pair = reports.Where(report => stored.Concerns(report.WorkerId)).ToArray();
-            var areEqualAgain = pair is [var one, var other]
-                && (one.Index, one.Vectors) == (other.Index, other.Vectors);
-            return areEqualAgain ? new(shard.Id, shard.Epoch) : null;
-        }
-
         // Most shards agree, and then need no closer look.
+        var stored = shard.CountDifference;
         var first = reports.First();
-        if (!unequalRounds.ContainsKey(shard.Id) && reports.All(report => report.Vectors == first.Vectors))
+        if (stored is null && !unequalRounds.ContainsKey(shard.Id) && reports.All(each => each.Vectors == first.Vectors))
         {
             return null;
         }
 
-        // A copy that is known to be incomplete has a finding of its own.
-        var comparable = reports.Where(report => shard.Replicas.Contains(report.WorkerId))
-            .Where(report => state.GetReplica(shard, report.WorkerId) is { IsCredible: true, IsBehind: false })
-            .OrderBy(report => (report.Vectors, report.WorkerId))
-            .GroupBy(report => report.Index)
-            .ToArray();
-        if (Array.Find(comparable, equals => equals.First().Vectors != equals.Last().Vectors) is not { } unequal)
+        var round = new CountRound(state, shard, reports);
+        if (stored is not null && round.Ends(stored))
+        {
+            unequalRounds.Remove(shard.Id);
+            return new(shard.Id, shard.Epoch);
+        }
+
+        var news = (FindsOutliers(state) ? round.FindNewOutliers() : null)
+            ?? (stored is null ? round.FindUnequalPair() : null);
+        if (news is null)
         {
             // Reports at different indexes show nothing either way.
-            if (comparable.Length <= 1)
+            if (round.HasOneIndex)
             {
                 unequalRounds.Remove(shard.Id);
             }
@@ -86,10 +83,6 @@ public sealed class CountComparison
         }
 
         var rounds = unequalRounds[shard.Id] = unequalRounds.GetValueOrDefault(shard.Id) + 1;
-        var (fewest, most) = (unequal.First(), unequal.Last());
-        var difference = new CountDifference(fewest.WorkerId, fewest.Vectors, most.WorkerId, most.Vectors);
-        return rounds < RoundsForFinding ? null : new(shard.Id, shard.Epoch) { Difference = difference };
+        return rounds < RoundsForFinding ? null : new(shard.Id, shard.Epoch) { Difference = news };
     }
-
-    private sealed record Report(ulong ShardId, ulong WorkerId, ulong Index, long Vectors);
 }

@@ -108,6 +108,13 @@ public sealed class RepairOutlook
             return new(missingConsent, IsMetByRequest: true);
         }
 
+        // The mark keeps a dead replica from being replaced, and that replica keeps the mark from being repaired.
+        var others = RemainingCopies.List(damaged);
+        if (RemainingCopies.FindFirst(others, MessageCode.RepairAwaitsMember, IsKeptAndDead) is { } needsWorker)
+        {
+            return new(needsWorker, IsMetByRequest: false);
+        }
+
         if (shard.IsMoving || !RepairMoves.MustRemoveFirst(context, damaged))
         {
             return null;
@@ -123,6 +130,9 @@ public sealed class RepairOutlook
         var needsSpare = MessageCode.RepairNeedsSpare.With(damaged.WorkerId, shard.Id, shard.Collection);
         return RepairConsent.IsRequested(shard) ? null : new(needsSpare, IsMetByRequest: true);
     }
+
+    private static bool IsKeptAndDead(Replica replica) =>
+        replica.IsDead && replica.State.CopyRules.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId);
 
     // The damaged copy is no longer a replica, but its successor may be yet to come.
     private (RepairState State, string Text) DescribeEndOfRepair(Shard shard)

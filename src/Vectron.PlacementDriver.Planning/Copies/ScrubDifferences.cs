@@ -102,7 +102,7 @@ internal static class ScrubDifferences
     }
 
     private static bool CanServeInstead(in Replica holder) =>
-        holder is { IsMarked: false, KeepsUp: true, HasPoorIndex: false, Worker.MayBeStoppedForMaintenance: false };
+        holder is { IsOutvoted: false, KeepsUp: true, HasPoorIndex: false, Worker.MayBeStoppedForMaintenance: false };
 
     // Suppose that a marked copy on worker 1 has a vector that workers 2 and 3 lack. Every insert reaches a majority,
     // so 2 and 3 cannot both have missed it. Probably the vector was deleted, and worker 1 missed the delete.

@@ -18,7 +18,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 {
     // These fields cache what is derived from the snapshot. Each value is computed when it is first needed.
     private readonly SortedDictionary<string, CollectionSpread> spreadsByCollection = new(StringComparer.Ordinal);
-    private SortedDictionary<ulong, int>? recentRemovalsByWorker;
+    private ILookup<ulong, Shard>? recentRemovalsByWorker;
     private SortedDictionary<ulong, ulong>? unprovenShardByMember;
     private ImmutableArray<LimitUse>? limits;
     private (Worker? Worker, long Bytes)? longestList;
@@ -116,14 +116,11 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     }
 
     /// <summary>
-    /// Counts the replicas that were recently removed from a worker. The worker's heartbeats might not show the freed
+    /// The shards that were recently removed from a worker. The worker's heartbeats might not show the freed
     /// disk space yet.
     /// </summary>
-    public int CountRecentlyRemovedReplicas(ulong workerId)
-    {
-        recentRemovalsByWorker ??= CountRecentRemovalsByWorker();
-        return recentRemovalsByWorker.GetValueOrDefault(workerId);
-    }
+    public IEnumerable<Shard> GetRecentlyRemovedShards(ulong workerId) =>
+        (recentRemovalsByWorker ??= IndexRecentRemovalsByWorker())[workerId];
 
     private SortedDictionary<ulong, ulong> IndexUnprovenShardsByMember()
     {
@@ -143,21 +140,10 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     private bool LacksProvenReplica(Shard shard) =>
         shard.Bootstrapped && !snapshot.GetReplicas(shard).Any(replica => replica.IsProven);
 
-    private SortedDictionary<ulong, int> CountRecentRemovalsByWorker()
-    {
-        var counts = new SortedDictionary<ulong, int>();
-        foreach (var shard in snapshot.Shards.Values)
-        {
-            foreach (var formerHost in shard.FormerHosts)
-            {
-                var hasLeftRecently = snapshot.ClockUnixMs - formerHost.UnixMs < snapshot.Settings.UnhealthyAfterMs;
-                if (formerHost.WasMember && hasLeftRecently)
-                {
-                    counts[formerHost.WorkerId] = counts.GetValueOrDefault(formerHost.WorkerId) + 1;
-                }
-            }
-        }
-
-        return counts;
-    }
+    private ILookup<ulong, Shard> IndexRecentRemovalsByWorker() => snapshot.Shards.Values
+        .Where(shard => !shard.FormerHosts.IsEmpty)
+        .SelectMany(shard => shard.FormerHosts, (shard, host) => (Shard: shard, Host: host))
+        .Where(each => each.Host.WasMember)
+        .Where(each => snapshot.ClockUnixMs - each.Host.UnixMs < snapshot.Settings.UnhealthyAfterMs)
+        .ToLookup(each => each.Host.WorkerId, each => each.Shard);
 }

@@ -64,6 +64,7 @@ public static class RouteChanges
             affectedIds.Add(shard!.Id);
         }
 
+        affectedIds.AddRange(FanOut.FindAffectedShardIds(after, changes));
         foreach (var (previous, current) in changes.Workers)
         {
             if (MayAffectRoutes(previous, current))

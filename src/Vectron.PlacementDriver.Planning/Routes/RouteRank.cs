@@ -29,7 +29,7 @@ internal readonly record struct RouteRank(
         /// <summary>The copy is unverified, but a scrub has since found nothing missing.</summary>
         Compared,
 
-        /// <summary>The copy is credible, but in a scrub it lacked something that an unmarked copy holds.</summary>
+        /// <summary>The copy is credible, but its count is outvoted, or it lacked what a sound copy holds.</summary>
         Differing,
 
         /// <summary>
@@ -129,7 +129,8 @@ internal readonly record struct RouteRank(
 
         if (!replica.HasEvidence)
         {
-            return ScrubDifferences.HasBetterCopyThatCanServe(replica) ? Vectors.Differing : Vectors.Credible;
+            var differs = replica.HasOutlyingCount || ScrubDifferences.HasBetterCopyThatCanServe(replica);
+            return differs ? Vectors.Differing : Vectors.Credible;
         }
 
         // A scrub speaks for a distrusted copy only while that copy follows its group.

@@ -21,7 +21,9 @@ internal static class RouteRanking
         }
 
         var leader = snapshot.FindWorker(shard.LeaderId);
-        var isBestRanked = leader is not null && RouteRank.Of(snapshot.GetReplica(shard, leader)) == default;
+        var isBestRanked = leader is not null
+            && RouteRank.Of(snapshot.GetReplica(shard, leader)) == default
+            && !FanOut.ReachesOutvotedCopy(snapshot, shard, leader);
         return isBestRanked ? leader : null;
     }
 
@@ -51,7 +53,8 @@ internal static class RouteRanking
         }
 
         var tied = bestReplicas.DrainToImmutable();
-        return shard.Scrub?.Differences is null ? tied : KeepFullestCopies(snapshot, shard, tied);
+        var fullest = shard.Scrub?.Differences is null ? tied : KeepFullestCopies(snapshot, shard, tied);
+        return FanOut.KeepSound(snapshot, shard, fullest);
     }
 
     private static ImmutableArray<Worker> KeepFullestCopies(

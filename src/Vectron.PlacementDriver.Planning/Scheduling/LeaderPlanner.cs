@@ -104,7 +104,7 @@ public static class LeaderPlanner
         var mustStepDown = IsOutrankedByBetterCopy(snapshot, shard, shard.LeaderId);
         foreach (var replicaId in shard.Replicas)
         {
-            if (replicaId == shard.LeaderId || !CanStartTransferTo(snapshot, shard, replicaId))
+            if (replicaId == shard.LeaderId || !CanStartTransferTo(snapshot, shard, replicaId, mustStepDown))
             {
                 continue;
             }
@@ -122,17 +122,19 @@ public static class LeaderPlanner
         return nextLeaderId;
     }
 
-    // Starting a transfer asks more of a worker than keeping a pending one, for which CanLead is enough.
-    private static bool CanStartTransferTo(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
+    // Starting a transfer asks more of a worker than keeping a pending one, for which CanLead is enough. A damaged leader
+    // holds up the drains of the others, so it hands over even to one of those.
+    private static bool CanStartTransferTo(PlacementSnapshot snapshot, Shard shard, ulong workerId, bool mustStepDown) =>
         CanLead(snapshot, shard, workerId)
-        && snapshot.Workers[workerId] is { IsDraining: false, IsInMaintenance: false, HasJustRestarted: false };
+        && snapshot.Workers[workerId] is { IsInMaintenance: false, HasJustRestarted: false } worker
+        && (mustStepDown || !worker.IsDraining);
 
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
         var replica = snapshot.GetReplica(shard, workerId);
         var isOutsider = replica.OutsideSinceUnixMs is not null;
         return !isOutsider
-            && replica is { IsBehind: false, IsLearner: false }
+            && replica is { IsBehind: false, IsLearner: false, Worker.IsSuspect: false }
             && replica.Health.Allows(Permission.Lead)
             && !IsOutrankedByBetterCopy(snapshot, shard, workerId);
     }
@@ -144,5 +146,7 @@ public static class LeaderPlanner
         && snapshot.GetReplicas(shard).Any(HasCopyFitToLead);
 
     private static bool HasCopyFitToLead(Replica replica) =>
-        replica.Copy.Allows(Permission.Lead) && RepairConsent.FindDamagedId(replica.Shard) != replica.WorkerId;
+        replica.Copy.Allows(Permission.Lead)
+        && !replica.HasOutlyingCount
+        && RepairConsent.FindDamagedId(replica.Shard) != replica.WorkerId;
 }

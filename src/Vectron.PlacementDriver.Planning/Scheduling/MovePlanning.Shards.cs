@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Planning.Scheduling;
@@ -20,26 +21,28 @@ internal sealed partial class MovePlanning
     public bool CanPlanMove(Shard shard) => !IsPlanned(shard) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
 
     /// <summary>
-    /// Whether automatic balancing may make a move. It must not move a replica that an operator placed, or a copy that
-    /// may hold writes that the others have lost. Nor may it use the shard's last spare worker if that worker has just
-    /// joined, because a coming drain may need it as its target.
+    /// Whether automatic balancing may make a move. It must not move a replica that an operator placed, or a shard with
+    /// a stranded replica. Nor may it use the shard's last spare worker if that worker has just joined, because a
+    /// coming drain may need it as its target.
     /// </summary>
     public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
         !WasPlacedByHand(shard, sourceId)
-        && !MayHoldLostWrites(shard, sourceId)
+        && (shard.Outsiders is null || !Snapshot.GetReplicas(shard).Any(static replica => replica.IsStranded))
+        && !IsKeptByPlanAlone(shard, sourceId)
         && !NewWorkerWait.DelaysMove(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
 
-    private bool MayHoldLostWrites(Shard shard, ulong workerId)
-    {
-        // Testing the shard first saves looking up the worker, which balancing would do very often.
-        if (shard is { CopyRecords: null, CountDifference: null, Scrub: null or { Differences: null } })
-        {
-            return false;
-        }
+    // Until all nodes are upgraded, the removal table must decide as the older ones do, and lets a disputed copy go.
+    private bool IsKeptByPlanAlone(Shard shard, ulong workerId) =>
+        Snapshot.FeatureLevel < Level14.KeptDisputes
+        && CopyDamage.MayHoldLostWrites(Snapshot.GetReplica(shard, workerId));
 
-        var replica = Snapshot.GetReplica(shard, workerId);
-        return CopyDamage.IsDamaged(replica) && CopyDamage.IsDisputed(replica);
-    }
+    // The cause of the damage may still be there. The first member that left after the repair is the damaged one.
+    private bool HasJustLostDamagedCopy(Shard shard, Worker worker) =>
+        Snapshot.ClockUnixMs - shard.RepairedUnixMs < RepairConsent.RelapseMs
+        && FindFirstToLeaveSince(shard, shard.RepairedUnixMs!.Value) == worker.Id;
+
+    private static ulong FindFirstToLeaveSince(Shard shard, long unixMs) =>
+        shard.FormerHosts.FirstOrDefault(host => host.WasMember && host.UnixMs >= unixMs).WorkerId;
 
     private static bool WasPlacedByHand(Shard shard, ulong workerId) => shard.PlacedByHand?.Contains(workerId) == true;
 

@@ -71,11 +71,16 @@ internal sealed partial class MovePlanning
             return new Wait(WaitReason.CopyKept, shard, sourceId, kind);
         }
 
-        // Nobody has asked to give this copy up, and a better place for it is not worth a loss.
-        if (kind is MoveKind.Rebalance or MoveKind.Rule && MayHoldLostWrites(shard, sourceId))
+        var isUnasked = kind is MoveKind.Rebalance or MoveKind.Rule;
+        if (isUnasked && IsKeptByPlanAlone(shard, sourceId))
         {
             var obstacle = MessageCode.RepairMayLoseWrites.With(sourceId, shard.Id, shard.Collection);
             return new Wait(WaitReason.Disputed, shard, sourceId, kind) { Obstacle = obstacle.ToString() };
+        }
+
+        if (hasTarget && !IsForecast && FindAwaitedOutsider(shard, sourceId, isUnasked) is not 0 and var outsiderId)
+        {
+            return new Wait(WaitReason.Outsider, shard, outsiderId, kind);
         }
 
         // A forecast looks past an index that is merely unknown, because the leader's next heartbeat ends that wait.
@@ -94,6 +99,26 @@ internal sealed partial class MovePlanning
         }
 
         return null;
+    }
+
+    // A new voter beside a replica that is outside its group would stop the shard until it has its copy. A learner would
+    // not, and a stranded source is removed first, but not unasked. The removal of a dead source never waits.
+    private ulong FindAwaitedOutsider(Shard shard, ulong sourceId, bool isUnasked)
+    {
+        if (shard.Outsiders is null)
+        {
+            return 0;
+        }
+
+        var source = Snapshot.GetReplica(shard, sourceId);
+        if (sourceId != 0 && source.IsAbsent)
+        {
+            return source.IsLive && isUnasked ? sourceId : 0;
+        }
+
+        return source.StaysOutside && !Learners.CanGroupTakeOne(Snapshot, shard)
+            ? sourceId
+            : shard.Replicas.FirstOrDefault(id => Snapshot.GetReplica(shard, id) is { IsLive: true, IsAbsent: true });
     }
 
     private ulong? FindRecentlyChangedWorker(Shard shard, MoveKind kind, ulong sourceId)

@@ -36,6 +36,9 @@ internal enum WaitReason
     /// <summary>The move would erase a damaged copy that may hold writes that the others have lost.</summary>
     Disputed,
 
+    /// <summary>A replica runs, but stays outside its group.</summary>
+    Outsider,
+
     /// <summary>The shard was left with a learner, which must first get its vote or leave.</summary>
     Learner,
 

@@ -39,12 +39,12 @@ internal sealed partial class ShardGroup
     private DateTimeOffset GetRequestTime(ulong epoch, DateTimeOffset now) =>
         epochFirstSeenAt.GetValueOrDefault(epoch, now);
 
-    // The driver must not add a member while another member is known to be down, or while the leader cannot fill it.
-    private string? FindAdditionProblem(ulong nodeId, DateTimeOffset requestedAt)
+    // The driver must not add a voter while a member is known to be down, or any member that the leader cannot fill.
+    private string? FindAdditionProblem(ulong nodeId, bool isLearner, DateTimeOffset requestedAt)
     {
         foreach (var memberId in memberIds)
         {
-            if (WasKnownDown(memberId, requestedAt))
+            if (!isLearner && WasKnownDown(memberId, requestedAt))
             {
                 return $"shard {shardId} added member {nodeId} while member {memberId} was down";
             }

@@ -203,7 +203,7 @@ internal sealed partial class ShardGroup(
         }
 
         var requestedAt = GetRequestTime(epoch, now);
-        var problem = RecordRole(nodeId, isLearner) ?? FindAdditionProblem(nodeId, requestedAt);
+        var problem = RecordRole(nodeId, isLearner) ?? FindAdditionProblem(nodeId, isLearner, requestedAt);
         Members = Members.Add(nodeId, address);
         OnMembershipChanged(now);
         return new(IsCommitted: true, problem, IsReturn: HasWorkerLeftBefore(nodeId));

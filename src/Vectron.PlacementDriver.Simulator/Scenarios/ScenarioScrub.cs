@@ -53,14 +53,8 @@ internal sealed class ScenarioScrub(
             return;
         }
 
-        var plan = RepairPlan.Create(shards, scrub, listed, workerId: null);
+        var plan = RepairPlan.Create(shards, scrub, listed, new RepairOrder(WorkerId: null, step.AcceptLoss));
         Show(plan.Repairs.Select(repair => repair.Describe()));
-        if (!step.AcceptLoss && plan.Requested.Any(repair => repair.MayLoseWrites))
-        {
-            cluster.Log("declined: the repairs that may lose writes need accept_loss");
-            plan = new RepairPlan(plan.Repairs.RemoveAll(repair => repair.MayLoseWrites));
-        }
-
         foreach (var request in plan.CreateRequests())
         {
             Change(request, onDone: () => { });

@@ -47,7 +47,10 @@ internal static partial class CopyEvidence
             var replicaBefore = replica.With(workerBefore);
             var isCutOff = CutOffReplicas.HasStoodStill(replica, replicaBefore, heartbeat)
                 && !LeaderViews.NamesLeader(views ??= LeaderViews.Of(heartbeat), replica.Shard.Id);
-            UpdateReasons(draft, replica, replicaBefore, isCutOff);
+            var proposedReason = CutOffReplicas.ReturnsTooLate(replica, replicaBefore, heartbeat)
+                ? CopyReason.Gap
+                : ProposeReason(replica, isCutOff);
+            UpdateReasons(draft, replica, replicaBefore, proposedReason);
             if (MayLagComeFromOutdatedIndex(replica, replicaBefore))
             {
                 shardIdsWithOutdatedIndex ??= [];
@@ -56,9 +59,10 @@ internal static partial class CopyEvidence
         }
     }
 
-    private static void UpdateReasons(PlacementDraft draft, in Replica replica, in Replica replicaBefore, bool isCutOff)
+    private static void UpdateReasons(
+        PlacementDraft draft, in Replica replica, in Replica replicaBefore, CopyReason proposedReason)
     {
-        var shard = WithReasonFromHeartbeat(draft, replica, replicaBefore, isCutOff);
+        var shard = WithReasonFromHeartbeat(draft, replica, replicaBefore, proposedReason);
 
         // A running replica's report may also prove copies, which clears their reasons.
         var isAnyCopyDistrusted = shard.CopyRecords is not null;
@@ -71,14 +75,14 @@ internal static partial class CopyEvidence
     }
 
     private static Shard WithReasonFromHeartbeat(
-        PlacementDraft draft, in Replica replica, in Replica replicaBefore, bool isCutOff)
+        PlacementDraft draft, in Replica replica, in Replica replicaBefore, CopyReason proposedReason)
     {
         // A replica that was away is judged by its index from before this heartbeat. The new index would hide the lag
         // if the replica has caught up through a snapshot.
         var wasAway = WasAway(replicaBefore);
         var index = wasAway ? replicaBefore.AppliedIndex : replica.AppliedIndex;
 
-        var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, index, ProposeReason(replica, isCutOff));
+        var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, index, proposedReason);
 
         // The target of a move gets a doubt after any absence, because the source will be removed without a scrub.
         // Elections compact the log too, so the target may have got a snapshot even if it missed few writes.

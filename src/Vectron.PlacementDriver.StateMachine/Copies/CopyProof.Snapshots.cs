@@ -24,11 +24,11 @@ internal static partial class CopyProof
     /// <summary>Whether a replica would send all vectors to a new member if it led the group.</summary>
     public static bool CanSendAllVectors(IPlacementState state, Shard shard, ulong leaderId) =>
         state.GetReplica(shard, leaderId)
-            is { Worker.HasFullSnapshots: true, Reason: CopyReason.None, IsDiskLost: false };
+            is { Worker.HasFullSnapshots: true, Reason: CopyReason.None, IsDiskLost: false, HasOutlyingCount: false };
 
     /// <summary>
     /// Whether every snapshot that a replica may have received, or may still receive, has all vectors. All workers of
-    /// the shard must announce full snapshots, and every possible sender must be unmarked and have all vectors.
+    /// the shard must announce full snapshots, and every possible sender must have all vectors, by all accounts.
     /// </summary>
     /// <param name="receiver">The replica that may have received a snapshot.</param>
     /// <param name="hasAllVectors">The test of a possible sender's copy, such as <see cref="IsProvenSender"/>.</param>
@@ -47,7 +47,7 @@ internal static partial class CopyProof
             var isOtherReplica = replica.WorkerId != receiver.WorkerId;
             var isLeader = replica.WorkerId == leaderId;
             var mayBeSender = isOtherReplica && (isLeader || isSenderUnknown);
-            if (mayBeSender && (replica.IsMarked || !hasAllVectors(replica)))
+            if (mayBeSender && (replica.IsOutvoted || !hasAllVectors(replica)))
             {
                 return false;
             }

@@ -28,16 +28,29 @@ internal partial class CopyRules
             return MessageCode.TooFewProvenCopies.With(shard.Id, workerId, provenCount, shard.ReplicationFactor);
         }
 
-        var isLedByMarkedCopy = state.GetReplica(shard, shard.LeaderId).IsMarked
+        var isLedByMarkedCopy = state.GetReplica(shard, shard.LeaderId).IsOutvoted
             && CopyProof.HaveAllFullSnapshots(state, shard);
         return isLedByMarkedCopy && state.FeatureLevel >= Level13.CopyRepairs
             ? MessageCode.MarkedLeaderWouldSend.With(shard.LeaderId, shard.Id, shard.Collection)
             : MessageCode.CopyUnproven.With(shard.Id);
     }
 
-    /// <summary>Explains why a scrub's marks prevent a replica's removal; null if they do not.</summary>
+    /// <summary>Explains why the findings of scrubs or counts prevent a removal; null if they do not.</summary>
     public virtual CodedMessage? FindMarkObstacle(IPlacementState state, Shard shard, ulong workerId)
     {
+        var verdict = RemovalTable.Decide(state.GetReplica(shard, workerId), Replacement.None);
+        if (verdict == RemovalVerdict.KeptForDispute)
+        {
+            return AreAllMarked(state, shard)
+                ? MessageCode.AllReplicasMarked.With(shard.Id)
+                : MessageCode.RepairMayLoseWrites.With(workerId, shard.Id, shard.Collection);
+        }
+
+        if (verdict == RemovalVerdict.KeptForLeader)
+        {
+            return MessageCode.MarkedLeaderWouldSend.With(shard.LeaderId, shard.Id, shard.Collection);
+        }
+
         if (!IsKeptForMark(state, shard, workerId))
         {
             return null;

@@ -73,6 +73,8 @@ internal partial class CopyRules
     /// <summary>Whether a rollback may remove the replica that its move added, whatever else applies.</summary>
     public virtual bool MayRollBack(in Replica added) => added.Reason switch
     {
+        _ when added.HasOutlyingCount => true,
+
         // A rollback is no excuse to drop a copy that has no reason against it.
         CopyReason.None => false,
 

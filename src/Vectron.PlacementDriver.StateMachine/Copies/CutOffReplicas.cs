@@ -18,6 +18,9 @@ internal static class CutOffReplicas
     // members' indexes may be far newer than it is.
     private const long MaxPauseMs = 7_500;
 
+    // An unchanged worker's log never holds more entries.
+    private const ulong MaxLogEntries = 150;
+
     // A worker repeats a failed heartbeat at once.
     private const long MinPauseWithoutTimestampsMs = 500;
 
@@ -38,7 +41,8 @@ internal static class CutOffReplicas
     /// <summary>The reason that the lag of a cut-off replica justifies.</summary>
     /// <remarks>
     /// A gap is only a guess, yet it ranks the copy with nearly empty ones, and below a dead credible one. So it takes
-    /// a majority of other credible copies, of which one runs whenever the group has a leader.
+    /// a majority of other credible copies, of which one runs whenever the group has a leader. One live copy is
+    /// enough if the lag is so long that the gap is no guess.
     /// </remarks>
     public static CopyReason ProposeReason(in Replica replica)
     {
@@ -47,11 +51,19 @@ internal static class CutOffReplicas
             return CopyReason.Gap;
         }
 
-        var workerId = replica.WorkerId;
-        return replica.State.IsMajority(replica.Shard, other => other.WorkerId != workerId && other.IsCredible)
-            ? CopyReason.Gap
-            : CopyReason.Doubt;
+        var deservesGap = AreOthersAMajority(replica) || HasOutrunLog(replica, replica.AppliedIndex);
+        return deservesGap ? CopyReason.Gap : CopyReason.Doubt;
     }
+
+    /// <summary>Whether a replica that was cut off, and so came into doubt, is back after too long a lag.</summary>
+    /// <remarks>Beside a majority, the cut itself has given the gap, unless a late heartbeat only feigned it.</remarks>
+    /// <inheritdoc cref="HasStoodStill"/>
+    public static bool ReturnsTooLate(in Replica replica, in Replica replicaBefore, RecordHeartbeat heartbeat) =>
+        replicaBefore.OutsideSinceUnixMs < replicaBefore.Worker!.LastHeartbeatUnixMs
+        && replicaBefore is { Reason: CopyReason.Doubt, ReportsIndex: true }
+        && IsNewAndPunctual(heartbeat, replicaBefore.Worker, replica.State.ClockUnixMs)
+        && HasOutrunLog(replica, replicaBefore.AppliedIndex)
+        && !AreOthersAMajority(replica);
 
     /// <summary>The value of <see cref="Worker.LeaderlessReportUnixSeconds"/> after a worker's heartbeat.</summary>
     public static long? GetTimestampToKeep(Worker worker, RecordHeartbeat heartbeat, List<ShardLeaderReport> views)
@@ -72,6 +84,16 @@ internal static class CutOffReplicas
 
         return null;
     }
+
+    private static bool AreOthersAMajority(Replica replica) =>
+        replica.State.IsMajority(replica.Shard, other => other.WorkerId != replica.WorkerId && other.IsCredible);
+
+    // The replica's own new index counts too, because the others may have yet to report the latest writes.
+    private static bool HasOutrunLog(in Replica replica, ulong index) =>
+        replica.State.FeatureLevel >= Level14.CertainGaps
+        && CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard) > index + MaxLogEntries
+        && replica.State.GetReplicas(replica.Shard)
+            .Any(static other => other is { IsCredible: true, TakesPart: true }, exceptId: replica.WorkerId);
 
     private static bool IsNewAndPunctual(RecordHeartbeat heartbeat, Worker workerBefore, long nowUnixMs)
     {

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.StateMachine.Validation;
 namespace Vectron.PlacementDriver.StateMachine.Copies;
 
 /// <summary>
-/// Stores or ends the finding that a shard's replicas have different numbers of vectors. The finding changes no route,
-/// and starts no repair. A shard whose epoch has changed is skipped.
+/// Stores or ends the finding that a shard's replicas have different numbers of vectors. The finding starts no
+/// repair. A shard whose epoch has changed is skipped.
 /// </summary>
 public sealed record RecordComparedCounts(ImmutableArray<ComparedCounts> Shards) : Command
 {
@@ -22,10 +22,13 @@ public sealed record RecordComparedCounts(ImmutableArray<ComparedCounts> Shards)
         : null;
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => Level13.ComparedCounts;
+    public override int GetRequiredFeatureLevel() =>
+        !Shards.IsDefault && Shards.Any(shard => shard?.Difference?.Outliers is not null)
+            ? Level14.OutlyingCounts
+            : Level13.ComparedCounts;
 
     /// <inheritdoc/>
-    public override int EstimateBytes() => base.EstimateBytes() + (200 * Shards.Length);
+    public override int EstimateBytes() => base.EstimateBytes() + (400 * Shards.Length);
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

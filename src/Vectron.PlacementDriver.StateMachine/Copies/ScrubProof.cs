@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -118,7 +119,7 @@ internal static class ScrubProof
         var lackingId = difference.WorkerId;
         if (replica.WorkerId == lackingId)
         {
-            return true;
+            return !IsGivenUpBesideProvenCopy(replica.State.GetReplica(replica.Shard, difference.HolderId));
         }
 
         if (replica.WorkerId != difference.HolderId)
@@ -131,4 +132,11 @@ internal static class ScrubProof
         var isLackingCopyTrusted = lackingCopy.Reason is CopyReason.None or CopyReason.Doubt;
         return isLackingCopyTrusted;
     }
+
+    // Nobody needs what only such a copy holds, and its repair would wait for ever for the others to have that.
+    private static bool IsGivenUpBesideProvenCopy(in Replica holder) =>
+        holder.State.FeatureLevel >= Level14.KeptDisputes
+        && RepairConsent.AcceptsLoss(holder.Shard, holder.WorkerId)
+        && holder.State.GetReplicas(holder.Shard)
+            .Any(static other => other is { Reason: CopyReason.None, IsDiskLost: false }, exceptId: holder.WorkerId);
 }

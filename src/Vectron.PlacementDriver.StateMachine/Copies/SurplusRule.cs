@@ -106,8 +106,7 @@ internal static class SurplusRule
 
     // The trim would choose that copy, and only a scrub can show what would be lost with it.
     private static bool HasDisputedCopy(IPlacementState state, Shard shard) =>
-        state.GetReplicas(shard).Any(static replica =>
-            !replica.IsDead && CopyDamage.IsDamaged(replica) && CopyDamage.IsDisputed(replica));
+        state.GetReplicas(shard).Any(static replica => !replica.IsDead && CopyDamage.MayHoldLostWrites(replica));
 
     // A replica that the current move has added does not count, because that move is about to remove a replica too.
     private static bool HasSurplus(Shard shard)
@@ -245,7 +244,8 @@ internal static class SurplusRule
             return false;
         }
 
-        if (replica.Copy == CopyHealth.Incomplete || CountBetterCopies(replica) > 0)
+        var hasFewerVectors = replica.Shard.CountDifference?.FindOutlier(replica.WorkerId) is { HasMore: false };
+        if (replica.Copy == CopyHealth.Incomplete || hasFewerVectors || CountBetterCopies(replica) > 0)
         {
             return true;
         }

@@ -29,6 +29,7 @@ internal static class ChangeKinds
         MessageCode.DiskDeclaredSound => "disk-declared-sound",
         MessageCode.WorkerRemoved => "worker-removed",
         MessageCode.RepairRequested or MessageCode.RepairRequestedWithLoss => "repair-requested",
+        MessageCode.CopyGivenUp => "loss-accepted",
         MessageCode.RepairWithdrawn => "repair-cancelled",
         MessageCode.CopiesConfirmed => "copies-confirmed",
         MessageCode.SchedulingPaused or MessageCode.SchedulingPausedBecause => "scheduling-paused",

@@ -24,6 +24,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     private const MessageCode FirstCodeOfLevel11 = MessageCode.RemovalAwaitsUptime;
     private const MessageCode FirstCodeOfLevel12 = MessageCode.OwnBackupAhead;
     private const MessageCode FirstCodeOfLevel13 = MessageCode.GroupNotVerified;
+    private const MessageCode FirstCodeOfLevel14 = MessageCode.CopyGivenUp;
 
     internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments)
     {
@@ -142,6 +143,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         < Level11.RepeatedHeartbeats => FirstCodeOfLevel11,
         < Level12.DistinctShardIds => FirstCodeOfLevel12,
         < Level13.DecidingFields => FirstCodeOfLevel13,
+        < Level14.KeptDisputes => FirstCodeOfLevel14,
         _ => null,
     };
 

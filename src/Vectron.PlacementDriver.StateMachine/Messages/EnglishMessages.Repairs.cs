@@ -15,13 +15,16 @@ internal static partial class EnglishMessages
         (MessageCode.RepairRequested, "an operator asked to replace the damaged copy of shard {1} on worker {0}"),
         (MessageCode.RepairRequestedWithLoss, "an operator asked to replace the damaged copy of shard {1} "
             + "on worker {0}, and gave up what only that copy holds"),
+        (MessageCode.CopyGivenUp, "an operator gave up what only the copy of shard {1} on worker {0} holds"),
+        (MessageCode.TargetOutvoted, "the new copy of shard {1} on worker {0} differs from most of the others"),
         (MessageCode.RepairWithdrawn, "an operator called off the repair of shard {1} on worker {0}"),
         (MessageCode.RepairRequestEnded, "the request to repair shard {1} on worker {0} has ended, "
             + "because that copy is sound again, or the cluster was restored"),
 
         // Why only an operator can decide.
         (MessageCode.RepairMayLoseWrites, "the copy of shard {1} on worker {0} may hold writes "
-            + "that the others have lost. " + RunRepair + ", which shows them and asks"),
+            + "that the others have lost. " + RunRepair + " to see them. "
+            + "To give them up, run 'vectron-pd repair --shard {1} --worker {0} --accept-loss'"),
         (MessageCode.RepairNeedsRequest, "the vote alone does not allow giving up the copy of shard {1} "
             + "on worker {0}. " + RunRepair),
         (MessageCode.RepairOfOldMark, "the mark of shard {1} on worker {0} may hide an earlier finding, "
@@ -44,6 +47,8 @@ internal static partial class EnglishMessages
         (MessageCode.MarkedLeaderWouldSend, "worker {0} leads shard {1}, and would send its own damaged copy "
             + "to a new replica. " + RunRepair),
         // {1} is the limit.
+        (MessageCode.TooManyStoppedGroups, "{1} shards of worker {0} have had no leader since they got a new member. "
+            + "Check that the workers reach each other at their raft addresses"),
         (MessageCode.TooManyRemovalsFirst, "{1} shards of worker {0} already lack a voter for their repairs"),
 
         // Why a repair is refused.

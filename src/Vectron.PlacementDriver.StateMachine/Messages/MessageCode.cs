@@ -232,7 +232,7 @@ internal enum MessageCode
     DeciderMayReturn, ReturnNeedsProof, NewNodeNotRunning, NodeIdMayBeUsed, NodeIdAdopted, RegistrationWithoutRejoin,
     WorkerListTooLong, RerankerListTooLong, CollectionListTooLong, SearchOnlyListFull, SearchOnlyListTooLong,
 
-    // The remaining codes were added at feature level 13. Add new codes at the end.
+    // These codes were added at feature level 13.
     GroupNotVerified, WorkersAwaitingGroup, DeciderGroupVerified,
     ConfirmedAfterEvent, RemovalAwaitsConfirmation,
     RegistrationWithOtherDisk, DiskStillWorks,
@@ -255,4 +255,7 @@ internal enum MessageCode
     MajorityLost, LastRouteLost, OutageSpread, RouteRegained, OutageEnded, OutageEndedByDeletion,
     OutageCollections, OutageWorkers, OutageLength, SettingsChanged, SettingChanged, DrainCompleted, LeaderElected,
     NameAdmitted, NameNotRevoked, RevocationsAdopted,
+
+    // The remaining codes were added at feature level 14. Add new codes at the end.
+    CopyGivenUp, TargetOutvoted, TooManyStoppedGroups,
 }

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
@@ -34,6 +35,12 @@ internal static class CopyLimit
             ? MessageCode.TooManyCopiesIntoZone.With(target.Location.Zone, zoneLimit)
             : null;
     }
+
+    /// <summary>Explains why a move may not remove its source first, for lack of a slot; null if it may.</summary>
+    public static CodedMessage? FindObstacleToRemovalFirst(IPlacementState state, Shard shard, ShardMove move) =>
+        move.RemovesFirst && state.FeatureLevel >= Level14.HeldSlots && state.FindWorker(move.TargetId) is { } target
+            ? FindObstacle(state, shard, move, target)
+            : null;
 
     private static int? FindReachedLimit(CopyLoad load, int setting, MoveKind kind, bool mayBypass)
     {

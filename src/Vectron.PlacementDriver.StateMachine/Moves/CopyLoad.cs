@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
@@ -5,7 +6,8 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// <summary>The copies that count against one limit: that of a worker, a zone or the cluster.</summary>
 /// <remarks>
 /// A copy <em>runs</em> from the addition of a move's target until that reports the other members' index. Before the
-/// addition, it <em>waits</em>.
+/// addition, it <em>waits</em>. The copy of a move that removes first runs from that removal on, so that no shard waits
+/// for its turn with a voter too few.
 /// </remarks>
 /// <param name="Running">The copies that run.</param>
 /// <param name="StalledRunning">The running copies whose moves are stalled.</param>
@@ -22,12 +24,17 @@ internal readonly record struct CopyLoad(
     public static CopyLoad Of(IPlacementState state, ShardMove move) => move switch
     {
         { HasTarget: false } or { HasCopied: true } => default,
-        { Phase: MovePhase.Adding or MovePhase.CatchingUp } =>
+        _ when move.Phase is MovePhase.Adding or MovePhase.CatchingUp || HoldsSlotSinceRemoval(state, move) =>
             default(CopyLoad) with { Running = 1, StalledRunning = StalledMoves.IsStalled(state, move) ? 1 : 0 },
         { Phase: MovePhase.Starting } or { RemovesFirst: true } =>
             OfWaiting(move.Kind, StalledMoves.IsStalled(state, move)),
         _ => default,
     };
+
+    /// <summary>Whether a move has removed its source first, and took its copy's slot for that.</summary>
+    public static bool HoldsSlotSinceRemoval(IPlacementState state, ShardMove move) =>
+        move is { RemovesFirst: true, Phase: MovePhase.Removing or MovePhase.Starting }
+        && state.FeatureLevel >= Level14.HeldSlots;
 
     /// <summary>The load of one move whose target is yet to be added.</summary>
     public static CopyLoad OfWaiting(MoveKind kind, bool isStalled)

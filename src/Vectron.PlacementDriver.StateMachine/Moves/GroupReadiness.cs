@@ -34,11 +34,16 @@ internal static class GroupReadiness
         return null;
     }
 
-    // A worker that is cut off from its groups must be drainable. A source that has only just restarted or crashed is
-    // awaited, because the larger group's majority would need the target while that is still empty.
-    private static bool IsCutOffSource(in Replica replica, ShardMove move) =>
-        replica.WorkerId == move.SourceId
-        && (replica.StaysOutside || replica.State.FeatureLevel < Level11.OpeningSources);
+    // The larger group's majority needs the target while that is still empty, so writes wait for the copy. A learner
+    // does no such harm, and an operator may take it. Any other move waits until it can remove its source first.
+    private static bool IsCutOffSource(in Replica replica, ShardMove move)
+    {
+        var level = replica.State.FeatureLevel;
+        var mayGoOn = level < Level14.AbsentSources
+            || replica.Shard.LearnerId == move.TargetId
+            || move.IsByHand(replica.State);
+        return mayGoOn && replica.WorkerId == move.SourceId && (replica.StaysOutside || level < Level11.OpeningSources);
+    }
 
     private static bool CountsAsLive(IPlacementState state, Shard shard, ulong workerId)
     {
@@ -83,6 +88,7 @@ internal static class GroupReadiness
         if (isSourceLive)
         {
             return FindRedundancyObstacle(shard, move, otherLiveCount)
+                ?? FindTargetOutsideGroup(state, shard, move)
                 ?? FindRecentRestartObstacle(state, shard, move)
                 ?? FindLagObstacle(state, shard, move);
         }
@@ -165,6 +171,14 @@ internal static class GroupReadiness
             ? null
             : MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount);
     }
+
+    // A source that serves is not given up for a target that is cut off from the group.
+    private static CodedMessage? FindTargetOutsideGroup(IPlacementState state, Shard shard, ShardMove move) =>
+        state.FeatureLevel >= Level14.AbsentSources
+        && state.GetReplica(shard, move.TargetId).StaysOutside
+        && state.GetReplica(shard, move.SourceId).TakesPart
+            ? MessageCode.ReplicaTakesNoPart.With(move.TargetId)
+            : null;
 
     // A replica that is behind does not serve. So a source that keeps up stays until a majority of the others does.
     // No replica is behind below Level8.LaggingReplicas.

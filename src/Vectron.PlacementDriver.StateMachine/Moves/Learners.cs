@@ -23,12 +23,17 @@ internal static class Learners
     /// <summary>Returns the shard with a new move's target as its learner, if the move can have one.</summary>
     public static Shard WithTargetIfSupported(IPlacementState state, Shard shard, ShardMove move)
     {
-        var isSupported = state.FeatureLevel >= Level13.Learners
-            && move is { HasSource: true, HasTarget: true, RemovesFirst: false }
-            && shard.VoterCount >= MinVoters
-            && shard.Replicas.Append(move.TargetId).All(id => state.FindWorker(id) is { SupportsLearners: true });
+        var isSupported = move is { HasSource: true, HasTarget: true, RemovesFirst: false }
+            && CanGroupTakeOne(state, shard)
+            && state.FindWorker(move.TargetId) is { SupportsLearners: true };
         return isSupported ? WithStart(shard, move.TargetId) with { LearnerId = move.TargetId } : shard;
     }
+
+    /// <summary>Whether a move's target would join a shard's group as a learner, if it supports that itself.</summary>
+    public static bool CanGroupTakeOne(IPlacementState state, Shard shard) =>
+        state.FeatureLevel >= Level13.Learners
+        && shard.VoterCount >= MinVoters
+        && shard.Replicas.All(id => state.FindWorker(id) is { SupportsLearners: true });
 
     /// <summary>Returns the shard with a record that a worker's replica began as a learner.</summary>
     public static Shard WithStart(Shard shard, ulong workerId) =>

@@ -15,6 +15,9 @@ public enum MoveAction
     /// <summary>Remove the target, which may already have joined the group.</summary>
     RollBack,
 
+    /// <summary>Like <see cref="RollBack"/>, but the target is not to blame, and gets no cooldown.</summary>
+    Withdraw,
+
     /// <summary>Keep the move's source, which is still live, and remove a dead replica instead.</summary>
     RemoveInstead,
 

@@ -9,12 +9,17 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// <summary>Counts moves by worker, by shard leader and by the zone of their target. Not thread-safe.</summary>
 internal sealed class MoveCounts(IPlacementState state)
 {
+    // A worker may measure its disk less often than it reports it. This is the time of two heartbeats.
+    private const long DiskReportDelayMs = 10_000;
+
     private readonly SortedDictionary<ulong, WorkerCounts> countsByWorker = [];
     private readonly SortedDictionary<ulong, LeaderCounts> countsByLeader = [];
     private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone =
         new(LocationComparer.ByZone(state.FeatureLevel));
 
     public int Total { get; private set; }
+
+    public DiskEstimator Disks { get; } = new(state);
 
     /// <summary>Whether a move can wait for those that replace dead replicas or drain a worker.</summary>
     public static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule or MoveKind.CopyRepair;
@@ -94,18 +99,27 @@ internal sealed class MoveCounts(IPlacementState state)
         }
 
         var isDiskSizeKnown = target.Resources.DiskBytes > 0;
-        if (isDiskSizeKnown && !IsOnTargetsDisk(shard.Move))
+        if (isDiskSizeKnown && !CanDiskShowCopy(target, shard.Move))
         {
-            counts.IncomingSize = counts.IncomingSize.Add(ReplicaSize.Of(state, shard));
+            counts.IncomingSize = counts.IncomingSize.Add(Disks.GetSize(shard));
         }
 
         countsByWorker[target.Id] = counts;
         movesByTargetZone[target.Location] = CountIntoZone(target.Location) + 1;
     }
 
-    // The heartbeat that ends a copy also reports the disk usage with it.
-    private bool IsOnTargetsDisk(ShardMove? move) =>
-        move is not null && state.FeatureLevel >= Level13.CopyLimits && CopyLoad.Of(state, move).Total == 0;
+    private bool CanDiskShowCopy(Worker target, ShardMove? move)
+    {
+        if (move is null || state.FeatureLevel < Level13.CopyLimits || CopyLoad.Of(state, move).Total > 0)
+        {
+            return false;
+        }
+
+        return state.FeatureLevel < Level14.DiskEstimates
+            || move.Phase == MovePhase.Removing
+            || (move.Phase == MovePhase.RemovalDue
+                && target.LastHeartbeatUnixMs - move.PhaseSinceUnixMs >= DiskReportDelayMs);
+    }
 
     /// <summary>The moves to or from one worker.</summary>
     internal record struct WorkerCounts(int Moves, int Leaving, int Arriving, ReplicaSize IncomingSize);

@@ -193,7 +193,7 @@ internal static class MoveEvidence
 
     // A move that removes first assumes that its source is dead.
     private static bool IsDeadSourceBack(PlacementDraft draft, Shard shard, ShardMove move, ulong reporterId) =>
-        move.RemovesFirst && reporterId == move.SourceId && draft.IsLive(shard, reporterId);
+        move.RemovesFirst && reporterId == move.SourceId && !draft.GetReplica(shard, reporterId).IsAbsent;
 
     private static void AdvanceDueRemoval(PlacementDraft draft, Shard shard, bool isLeader)
     {

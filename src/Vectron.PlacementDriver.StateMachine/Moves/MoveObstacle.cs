@@ -65,7 +65,10 @@ internal static class MoveObstacle
 
         var addsVoter = shard.LearnerId != move.TargetId;
         return (addsVoter ? NewVoterLimit.FindObstacle(state, state.FindWorker(shard.LeaderId)!) : null)
-            ?? CopyLimit.FindObstacle(state, shard, move, state.FindWorker(move.TargetId)!);
+            ?? NewVoterLimit.FindStoppedGroups(state, shard, move)
+            ?? (CopyLoad.HoldsSlotSinceRemoval(state, move)
+                ? null
+                : CopyLimit.FindObstacle(state, shard, move, state.FindWorker(move.TargetId)!));
     }
 
     private static CodedMessage? FindLimitOnRemoving(IPlacementState state, Shard shard, ShardMove move)
@@ -77,7 +80,7 @@ internal static class MoveObstacle
 
         return Learners.IsPromotedBy(shard, move)
             ? NewVoterLimit.FindObstacle(state, state.FindWorker(shard.LeaderId)!)
-            : null;
+            : CopyLimit.FindObstacleToRemovalFirst(state, shard, move);
     }
 
     // A list without the dead source would also make the leader remove every member that the state does not know.

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -44,8 +45,11 @@ public sealed record MoveReplica(ulong ShardId, ulong SourceId, ulong TargetId) 
         var reason = MessageCode.RequestedByOperator.With();
         var plannedMove = new MoveStart(ShardId, kind, SourceId, TargetId, shard.Epoch, reason)
             .WithCause(MoveCause.Operator, draft.FeatureLevel);
+
+        // No replica is added beside a stranded one, so a shard that lacks replicas must be able to lose that first.
+        var isStranded = draft.GetReplica(shard, source) is { IsLive: true, IsAbsent: true };
         var refusal = StartMoves.FindRefusal(draft, new PlacementContext(draft), plannedMove)
-            ?? MoveStartRule.ExplainIfNotIntact(draft, shard);
+            ?? (isStranded ? null : MoveStartRule.ExplainIfNotIntact(draft, shard));
         if (refusal is not null)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, refusal);

@@ -22,7 +22,7 @@ internal static class MoveSteps
     public static void Begin(PlacementDraft draft, Shard shard, MoveStart start)
     {
         var hasSource = start.SourceId != 0;
-        var removesFirst = hasSource && !draft.IsLive(shard, start.SourceId);
+        var removesFirst = hasSource && draft.GetReplica(shard, start.SourceId).IsAbsent;
         var onlyRemoves = start.TargetId == 0;
 
         // In RemovalDue, the move waits until its source may be removed. In Starting, the target starts its replica.
@@ -133,10 +133,10 @@ internal static class MoveSteps
     public static void ReleaseSource(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        DiskRelief.RecordRelease(draft, move);
+        DiskRelief.RecordRelease(draft, shard);
         var updated = Learners.Forget(ShardLeadership.RemoveLeavingView(shard), move.SourceId);
         updated = FormerHostLedger.AddFormerMember(draft, updated, move.SourceId);
-        if (move.IsRollBack)
+        if (move is { IsRollBack: true, SparesTarget: null })
         {
             updated = FormerHostLedger.StartCooldown(draft, updated, move.SourceId);
         }
@@ -265,7 +265,7 @@ internal static class MoveSteps
         }
 
         // A repair that makes another damaged copy must not be repeated unasked.
-        if (RepairMoves.IsUnderWay(shard) && draft.GetReplica(shard, move.TargetId).IsMarked)
+        if (RepairMoves.IsUnderWay(shard) && draft.GetReplica(shard, move.TargetId).IsOutvoted)
         {
             shard = shard with { RepairedUnixMs = draft.ClockUnixMs };
         }

@@ -46,10 +46,12 @@ public static class MoveTimeouts
 
         if (UnwantedTargets.Explain(state, shard, move, nowUnixMs) is { } whyUnwanted)
         {
-            // The target is named like a dead one, because it is not to blame.
-            return shard.Replicas.Contains(move.TargetId)
-                ? new MoveVerdict(MoveAction.RollBack, whyUnwanted, move.TargetId)
-                : new MoveVerdict(MoveAction.Cancel, whyUnwanted);
+            return GiveUpTarget(state, shard, move, whyUnwanted);
+        }
+
+        if (IsTargetCutOff(state, shard, move))
+        {
+            return new MoveVerdict(MoveAction.RollBack, MessageCode.ReplicaTakesNoPart.With(move.TargetId));
         }
 
         return move.Phase switch
@@ -63,6 +65,31 @@ public static class MoveTimeouts
             MovePhase.Removing => RetryIfOverdue(move, nowUnixMs),
             _ => new MoveVerdict(MoveAction.Wait),
         };
+    }
+
+    // The group has long worked without its new member, which probably has a closed Raft port.
+    private static bool IsTargetCutOff(IPlacementState state, Shard shard, ShardMove move) =>
+        state.FeatureLevel >= Level14.AbsentSources
+        && move.Phase != MovePhase.Removing
+        && shard.Replicas.Contains(move.TargetId)
+        && state.GetReplica(shard, move.TargetId).TimeOutsideMs >= state.Settings.EffectiveDownAfterMs
+        && state.IsMajority(shard, static replica => replica.TakesPart);
+
+    private static MoveVerdict GiveUpTarget(IPlacementState state, Shard shard, ShardMove move, CodedMessage reason)
+    {
+        if (!shard.Replicas.Contains(move.TargetId))
+        {
+            return new MoveVerdict(MoveAction.Cancel, reason);
+        }
+
+        if (state.FeatureLevel < Level14.PromptRollBacks)
+        {
+            return new MoveVerdict(MoveAction.RollBack, reason, move.TargetId);
+        }
+
+        // Without a cooldown, a worker that spoils its copies would get the shard again and again.
+        var isToBlame = state.GetReplica(shard, move.TargetId).IsOutvoted;
+        return new MoveVerdict(isToBlame ? MoveAction.RollBack : MoveAction.Withdraw, reason);
     }
 
     // The target is starting its replica, and is not a member of the group yet.
@@ -101,13 +128,29 @@ public static class MoveTimeouts
             }
         }
 
+        // An operator's move of a stranded replica must not wait behind a move that can never add its target.
+        if (FindAwaitedStrandedId(state, shard, move) is not 0 and var strandedId)
+        {
+            return new MoveVerdict(EndWithoutBarring, MessageCode.ReplicaTakesNoPart.With(strandedId));
+        }
+
         if (move.IsOverdue(nowUnixMs) && MoveObstacle.WaitsOnlyForRoom(state, shard, move))
         {
             return new MoveVerdict(MoveAction.Prolong);
         }
 
-        return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxStartAttempts);
+        // A target that runs its replica has done its part, so it is not barred for another member's fault.
+        var isBlameless = state.FeatureLevel >= Level14.PromptRollBacks
+            && move.IsReportedRunningBy(move.TargetId)
+            && GroupReadiness.FindObstacleToAdding(state, shard, move) is not null;
+        var verdict = RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxStartAttempts);
+        return isBlameless && verdict.Action == EndAndBarTarget ? verdict with { Action = EndWithoutBarring } : verdict;
     }
+
+    private static ulong FindAwaitedStrandedId(IPlacementState state, Shard shard, ShardMove move) =>
+        shard.Outsiders is not null && GroupReadiness.FindObstacleToAdding(state, shard, move) is not null
+            ? shard.Replicas.FirstOrDefault(id => state.GetReplica(shard, id) is { IsLive: true, IsAbsent: true })
+            : 0;
 
     // The target may already be a member, so only a rollback can abort the move.
     private static MoveVerdict EvaluateAddingOrCatchingUp(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
@@ -158,7 +201,7 @@ public static class MoveTimeouts
         IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
         // If the source replica is live again, it no longer needs to be removed.
-        if (state.IsLive(shard, move.SourceId))
+        if (!state.GetReplica(shard, move.SourceId).IsAbsent)
         {
             return new MoveVerdict(MoveAction.GiveUp, MessageCode.SourceBack.With(move.SourceId));
         }
@@ -176,6 +219,11 @@ public static class MoveTimeouts
         if (LeaderIndexRule.FindNeedForWrite(state, shard, move.HasTarget) is { } needForWrite)
         {
             return new MoveVerdict(MoveAction.Cancel, needForWrite);
+        }
+
+        if (move.IsOverdue(nowUnixMs) && CopyLimit.FindObstacleToRemovalFirst(state, shard, move) is not null)
+        {
+            return new MoveVerdict(MoveAction.Prolong);
         }
 
         return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxMembershipChangeAttempts);

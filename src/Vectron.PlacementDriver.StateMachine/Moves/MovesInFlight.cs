@@ -28,6 +28,9 @@ internal sealed class MovesInFlight
     /// <summary>The number of moves in progress.</summary>
     public int Total => all.Total;
 
+    /// <summary>Estimates the disk that the moves' copies take.</summary>
+    internal DiskEstimator Disks => all.Disks;
+
     /// <summary>The room that the moves leave for others.</summary>
     internal IMoveSlots Slots { get; }
 

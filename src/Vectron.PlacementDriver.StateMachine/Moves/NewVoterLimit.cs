@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -39,6 +40,29 @@ internal static class NewVoterLimit
             && shard.LeaderId == leader.Id
             && move.GetEvidence(leader.Id).ShownEpoch < shard.Epoch
             && HasSentNewVoter(shard, move));
+
+    /// <summary>Explains why a group of one must not get its second voter now; null if it may.</summary>
+    /// <remarks>
+    /// A group of two needs both, so a target with a closed Raft port stops it, and nothing can undo that. An addition
+    /// therefore keeps its slot here until a majority of the larger group names a leader.
+    /// </remarks>
+    public static CodedMessage? FindStoppedGroups(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (shard.VoterCount > 1 || state.FeatureLevel < Level14.HeldSlots)
+        {
+            return null;
+        }
+
+        var limit = state.Settings.MaxMovesPerLeader;
+        return CopyLoad.FindWorkers(state, shard.LeaderId, sourceId: 0, state.FindWorker(move.TargetId))
+            .Where(worker => worker.MovingShards.Count(id => LacksLeaderAfterAddition(state.FindShard(id))) >= limit)
+            .Select(worker => MessageCode.TooManyStoppedGroups.With(worker.Id, limit))
+            .FirstOrDefault();
+
+        bool LacksLeaderAfterAddition(Shard? other) =>
+            other?.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } or { IsRollBack: true }
+            && !state.IsMajority(other, static replica => replica.LeaderView != 0);
+    }
 
     private static bool HasSentNewVoter(Shard shard, ShardMove move) => move.Phase switch
     {

@@ -17,7 +17,7 @@ internal static class RemovalRisk
             return MessageCode.NoReplicaToSpare.With(move.SourceId);
         }
 
-        var isSourceLive = state.IsLive(shard, move.SourceId);
+        var isSourceLive = !state.GetReplica(shard, move.SourceId).IsAbsent;
         return FindSourceObstacle(state, shard, move, isSourceLive)
             ?? GroupReadiness.FindObstacleToRemoving(state, shard, move, isSourceLive)
             ?? (Learners.IsPromotedBy(shard, move)
@@ -28,9 +28,10 @@ internal static class RemovalRisk
     private static CodedMessage? FindSourceObstacle(
         IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
     {
-        if (move.RemovesFirst && !state.IsDead(shard, move.SourceId))
+        var isGivenUp = state.GetReplica(shard, move.SourceId) is { IsDead: true } or { IsLive: true, IsAbsent: true };
+        if (move.RemovesFirst && !isGivenUp)
         {
-            // Only a dead source may be removed before its replacement is added.
+            // Only a dead or stranded source may be removed before its replacement is added.
             return isSourceLive
                 ? MessageCode.SourceBack.With(move.SourceId)
                 : MessageCode.SourceNotDown.With(move.SourceId);

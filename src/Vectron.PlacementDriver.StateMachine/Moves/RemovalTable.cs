@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Moves;
 
@@ -22,7 +23,9 @@ internal static class RemovalTable
         _ when IsDiscardableInRollBack(replica) => RemovalVerdict.AllowedForRollBack,
         _ when SurplusRule.IsLossAccepted(replica) => RemovalVerdict.AllowedByAcceptedLoss,
         _ when RepairMoves.FindObstacleToRemoval(replica, replacement) is not null => RemovalVerdict.KeptForRepair,
+        _ when IsKeptForDispute(replica) => RemovalVerdict.KeptForDispute,
         _ when IsKeptForMark(replica) => RemovalVerdict.KeptForMark,
+        _ when IsKeptForLeader(replica) => RemovalVerdict.KeptForLeader,
         _ when IsRemovedFirstForRepair(replica) => RemovalVerdict.AllowedForRepair,
         _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.AllowedByTrust,
         _ when IsKeptForScrub(replica, replacement) => RemovalVerdict.KeptForScrub,
@@ -42,7 +45,8 @@ internal static class RemovalTable
     /// <summary>Whether the replica may be removed.</summary>
     public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict switch
     {
-        RemovalVerdict.KeptForRepair or RemovalVerdict.KeptForMark => false,
+        RemovalVerdict.KeptForRepair or RemovalVerdict.KeptForDispute => false,
+        RemovalVerdict.KeptForMark or RemovalVerdict.KeptForLeader => false,
         RemovalVerdict.KeptForScrub or RemovalVerdict.KeptForLackOfProof => false,
         _ => true,
     };
@@ -53,7 +57,8 @@ internal static class RemovalTable
     public static int CountProvenOthers(in Replica replica)
     {
         var replicas = replica.State.GetReplicas(replica.Shard);
-        return replicas.Count(other => other.IsProven && other.IsLive, exceptId: replica.WorkerId);
+        return replicas.Count(
+            static other => other is { IsProven: true, IsLive: true, HasOutlyingCount: false }, replica.WorkerId);
     }
 
     private static bool IsDiscardableInRollBack(in Replica replica)
@@ -61,8 +66,29 @@ internal static class RemovalTable
         // The source of a rollback is the replica that the move had added.
         var move = replica.Shard.Move;
         var isBeingRolledBack = move is { IsRollBack: true } && move.SourceId == replica.WorkerId;
-        return isBeingRolledBack && (replica.State.CopyRules.MayRollBack(replica) || IsOutdatedLearner(replica));
+        return isBeingRolledBack && MayRollBack(replica);
     }
+
+    /// <summary>Whether a rollback would remove the replica that a move has added, whatever else applies.</summary>
+    public static bool MayRollBack(in Replica added) =>
+        added.State.CopyRules.MayRollBack(added) || IsOutdatedLearner(added) || IsInTheWayOfRepair(added);
+
+    // The rows below would keep it for good: no repair starts beside a move, or in a shard with a voter too many.
+    private static bool IsInTheWayOfRepair(in Replica added) =>
+        added.State.FeatureLevel >= Level14.PromptRollBacks
+        && (added.IsDead || added.IsStranded || added.State.GetReplicas(added.Shard).Any(static replica => replica.IsOutvoted))
+        && !CopyDamage.IsDisputed(added)
+        && HasProvenOthers(added, atLeast: 1);
+
+    private static bool IsKeptForDispute(in Replica replica) =>
+        replica.State.FeatureLevel >= Level14.KeptDisputes
+        && CopyDamage.MayHoldLostWrites(replica)
+        && !RepairConsent.AcceptsLoss(replica.Shard, replica.WorkerId);
+
+    // The leader would send its own copy to the replacement.
+    private static bool IsKeptForLeader(in Replica replica) =>
+        replica.Shard.CountDifference?.FindOutlier(replica.Shard.LeaderId) is not null
+        && replica is { IsLive: true, HasOutlyingCount: false };
 
     // It cannot get its vote, so keeping it would only keep a dead voter from being replaced.
     private static bool IsOutdatedLearner(in Replica replica) =>

@@ -9,7 +9,7 @@ internal enum RemovalVerdict
     /// <summary>The replica may go: its disk is lost.</summary>
     AllowedForLostDisk,
 
-    /// <summary>The replica may go: it was never proven, and the move that added it is being rolled back.</summary>
+    /// <summary>The replica may go: its move is being rolled back, and the shard has never relied on it.</summary>
     AllowedForRollBack,
 
     /// <summary>The replica may go: it is surplus, and an operator has accepted that vectors may be lost.</summary>
@@ -18,10 +18,16 @@ internal enum RemovalVerdict
     /// <summary>The replica stays: it is damaged, but its repair lacks a consent, or sound other copies.</summary>
     KeptForRepair,
 
+    /// <summary>The replica stays: it is damaged and disputed, and nobody has accepted its loss.</summary>
+    KeptForDispute,
+
     /// <summary>
     /// The replica stays: a scrub found a faulty copy of the shard, so any replica may hold vectors that others lack.
     /// </summary>
     KeptForMark,
+
+    /// <summary>The replica stays: it is live, and the leader's count differs from that of a majority.</summary>
+    KeptForLeader,
 
     /// <summary>The replica may go: it is damaged, an operator has asked, and the shard can be filled up.</summary>
     AllowedForRepair,

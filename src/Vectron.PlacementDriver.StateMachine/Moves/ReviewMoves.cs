@@ -45,6 +45,10 @@ public sealed record ReviewMoves(ImmutableArray<ulong> ShardIds) : Command
                 case MoveAction.RollBack:
                     MoveSteps.RollBack(draft, shard, verdict.Reason!, hasTargetFailed: verdict.DeadWorkerId == 0);
                     break;
+                case MoveAction.Withdraw:
+                    var blameless = shard with { Move = shard.Move! with { SparesTarget = true } };
+                    MoveSteps.RollBack(draft, blameless, verdict.Reason!, hasTargetFailed: false);
+                    break;
                 case MoveAction.RemoveInstead:
                     MoveSteps.RemoveDeadReplicaInstead(draft, shard, verdict.DeadWorkerId, verdict.Reason!);
                     break;

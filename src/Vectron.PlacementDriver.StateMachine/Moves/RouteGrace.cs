@@ -61,11 +61,13 @@ internal static class RouteGrace
     public static bool HasReleasedSlots(IPlacementState state, ShardMove move) =>
         move.UnroutedSinceUnixMs is not null && state.FeatureLevel >= Level12.LongRouteGrace;
 
-    // Only a live source needs a grace period. Routes already avoid any other source where they can.
+    // Routes avoid a source that is not live, unless all members have just restarted with it.
     private static bool IsNeeded(IPlacementState state, Shard shard, ShardMove move)
     {
         var isEnabled = state.FeatureLevel >= Level5.Participation && GetDurationMs(state) > 0;
-        return isEnabled && state.IsLive(shard, move.SourceId);
+        var source = state.GetReplica(shard, move.SourceId);
+        var isRestarting = state.FeatureLevel >= Level14.AbsentSources && source is { IsDead: false, Worker.Healthy: true };
+        return isEnabled && (source.IsLive || isRestarting);
     }
 
     /// <summary>How long a source stays out of the routes before it leaves.</summary>

@@ -35,6 +35,10 @@ public sealed record ShardMove
     /// <summary>Whether the move is being rolled back. The source is then the former target.</summary>
     public bool IsRollBack { get; init; }
 
+    /// <summary>True if a rollback starts no cooldown for the former target; otherwise null.</summary>
+    [SinceLevel(Level14.PromptRollBacks)]
+    public bool? SparesTarget { get; init; }
+
     /// <summary>Why the move was started, for operators.</summary>
     public required CodedMessage Reason { get; init; }
 

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -10,32 +11,21 @@ using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 namespace Vectron.PlacementDriver.StateMachine.Moves;
 
 /// <summary>
-/// Finds moves whose target should no longer get the replica: it is draining, the rules forbid it, or it seems lost.
-/// To finish such a move would give up a sound replica for one that has to move again.
+/// Finds moves that should give up their target before the removal. Either the source must stay after all, or the target
+/// is outvoted, draining, forbidden or lost. To finish such a move would give up a sound replica for a worse one.
 /// </summary>
 internal static class UnwantedTargets
 {
     /// <summary>Explains why a move should give up its target; null if it should not, or no longer can.</summary>
     public static CodedMessage? Explain(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
-        if (state.FindWorker(move.TargetId) is not { } target || !CanGiveUpTarget(state, shard, move))
+        if (state.FindWorker(move.TargetId) is not { } target)
         {
             return null;
         }
 
-        if (target.IsDraining)
-        {
-            return MessageCode.TargetDraining.With(target.Id);
-        }
-
-        if (state.FindCollection(shard.Collection)?.Placement.Allows(target) == false)
-        {
-            return MessageCode.RulesChanged.With(shard.Collection);
-        }
-
-        return SeemsLost(state, target, nowUnixMs) && CanAnotherWorkerTakeCopy(state, shard, move)
-            ? MessageCode.TargetSilent.With(target.Id)
-            : null;
+        return ExplainFindings(state, shard, move)
+            ?? (CanGiveUpTarget(state, shard, move) ? ExplainWorker(state, shard, target, nowUnixMs) : null);
     }
 
     /// <summary>Whether the shard would be no worse off if the move's source stayed in place of its target.</summary>
@@ -53,16 +43,67 @@ internal static class UnwantedTargets
             && (move.Phase != MovePhase.RemovalDue || (source.IsProven && !CopyDamage.IsDamaged(source)));
     }
 
+    private static CodedMessage? ExplainFindings(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var source = state.GetReplica(shard, move.SourceId);
+        if (state.FeatureLevel < Level14.PromptRollBacks || !shard.Replicas.Contains(move.SourceId) || !source.IsLive)
+        {
+            return null;
+        }
+
+        if (shard.Replicas.Contains(move.TargetId) && state.GetReplica(shard, move.TargetId).IsOutvoted)
+        {
+            return MessageCode.TargetOutvoted.With(move.TargetId, shard.Id);
+        }
+
+        // A marked source only waits for a proven copy, which its target may become.
+        var mustSourceStay = RemovalTable.Decide(source, Replacement.Proven) switch
+        {
+            RemovalVerdict.KeptForDispute or RemovalVerdict.KeptForLeader => true,
+            RemovalVerdict.KeptForMark => !source.IsMarked,
+            _ => false,
+        };
+        return mustSourceStay ? state.CopyRules.FindMarkObstacle(state, shard, move.SourceId) : null;
+    }
+
+    private static CodedMessage? ExplainWorker(IPlacementState state, Shard shard, Worker target, long nowUnixMs)
+    {
+        if (target.IsDraining)
+        {
+            return MessageCode.TargetDraining.With(target.Id);
+        }
+
+        if (state.FindCollection(shard.Collection)?.Placement.Allows(target) == false)
+        {
+            return MessageCode.RulesChanged.With(shard.Collection);
+        }
+
+        return SeemsLost(state, target, nowUnixMs) && IsReplaceable(state, shard, target)
+            ? MessageCode.TargetSilent.With(target.Id)
+            : null;
+    }
+
     private static bool SeemsLost(IPlacementState state, Worker target, long nowUnixMs) =>
         target is { Healthy: false, IsInMaintenance: false }
         && nowUnixMs - target.LastHeartbeatUnixMs >= DownTimeout.GetShortMs(state);
 
-    // Otherwise the wait for the target's return is the only way to finish, and it may not be able to join twice.
-    private static bool CanAnotherWorkerTakeCopy(IPlacementState state, Shard shard, ShardMove move)
+    // The target may only be rebooting. So it must lose nothing for good, and another worker must be as good a place.
+    private static bool IsReplaceable(IPlacementState state, Shard shard, Worker target)
     {
+        var move = shard.Move!;
+        var isCautious = state.FeatureLevel >= Level14.PromptRollBacks;
+        if (isCautious && shard.Replicas.Contains(target.Id) && !ReturnRule.GetsOwnNodeId(state, shard, target))
+        {
+            return false;
+        }
+
         var context = new PlacementContext(state, enforcesMoveLimits: false);
         return context.GetMatchingWorkers(shard).EligibleWorkers
+            .Where(worker => !isCautious || CountNeighbours(worker) <= CountNeighbours(target))
             .Select(worker => new PlacementRequest(context, worker, shard, move.Kind, move.SourceId))
             .Any(request => DeciderChain.EvaluateShard(request) == Verdict.Yes);
+
+        Neighbours CountNeighbours(Worker worker) =>
+            Topology.CountNeighbours(state, shard, worker, move.SourceId, move.TargetId);
     }
 }

@@ -16,7 +16,7 @@ internal static class ReplacementRating
     /// <summary>For a move that has not started, predicts the rating at the time when its source leaves.</summary>
     public static Replacement Predict(in Replica source, MoveKind kind, Worker? targetIfChosen)
     {
-        var sourceLeavesFirst = !source.IsLive;
+        var sourceLeavesFirst = source.IsAbsent;
         if (sourceLeavesFirst)
         {
             return RateIfSourceLeavesFirst(source.State, source.Shard, targetIfChosen);
@@ -38,10 +38,12 @@ internal static class ReplacementRating
     {
         if (hasTargetJoined)
         {
-            return target is { IsProven: true, IsLive: true } ? Replacement.Proven : Replacement.None;
+            return target is { IsProven: true, IsLive: true, HasOutlyingCount: false }
+                ? Replacement.Proven
+                : Replacement.None;
         }
 
-        var sourceLeavesFirst = !source.IsLive;
+        var sourceLeavesFirst = source.IsAbsent;
         if (sourceLeavesFirst)
         {
             return RateIfSourceLeavesFirst(source.State, source.Shard, target.Worker);
@@ -64,7 +66,9 @@ internal static class ReplacementRating
             return Replacement.None;
         }
 
-        return IsCertainToGetAllVectors(state, shard, targetIfChosen) ? Replacement.Assured : Replacement.None;
+        // A dead replica is replaced even under a leader whose count differs. The new copy then stays unverified.
+        var withoutCounts = shard.CountDifference is null ? shard : shard with { CountDifference = null };
+        return IsCertainToGetAllVectors(state, withoutCounts, targetIfChosen) ? Replacement.Assured : Replacement.None;
     }
 
     /// <summary>Whether a new replica needs a proof that it holds all vectors, and might never get one.</summary>

@@ -11,24 +11,13 @@ namespace Vectron.PlacementDriver.StateMachine.Placement;
 /// reports a count.
 /// </param>
 /// <param name="EstimatedBytes">
-/// The estimate: a worker's used disk space divided by its number of replicas. The lowest value among the shard's
-/// workers is used, but the estimate is never less than <paramref name="ReportedBytes"/>.
+/// The estimate of <see cref="DiskEstimator"/>. It is never less than <paramref name="ReportedBytes"/>.
 /// </param>
 internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBytes)
 {
     private const int MaxReportsPerShard = 16;
-    private const int FullDiskMilliPercent = 100_000;
 
-    /// <summary>Calculates the size of one replica of a shard.</summary>
-    public static ReplicaSize Of(IPlacementState state, Shard shard)
-    {
-        var usedBytes = FindLowestUsedBytesPerReplica(state, shard) ?? 0;
-        var reportedBytes = GetReportedBytes(state, shard);
-        var estimatedBytes = Math.Clamp(usedBytes, min: reportedBytes, max: LoadMap.MaxBytes);
-        return new ReplicaSize(reportedBytes, estimatedBytes);
-    }
-
-    /// <summary>Calculates only <see cref="ReportedBytes"/>.</summary>
+    /// <summary>Calculates the <see cref="ReportedBytes"/> of one replica of a shard.</summary>
     public static long GetReportedBytes(IPlacementState state, Shard shard) =>
         LoadMap.GetBytes(shard, FindVectorCount(state, shard) ?? 0);
 
@@ -59,28 +48,4 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
     /// <summary>Returns the sum of this size and another size.</summary>
     public ReplicaSize Add(ReplicaSize other) =>
         new(ReportedBytes + other.ReportedBytes, EstimatedBytes + other.EstimatedBytes);
-
-    private static long? FindLowestUsedBytesPerReplica(IPlacementState state, Shard shard)
-    {
-        long? lowest = null;
-        foreach (var id in shard.Replicas)
-        {
-            if (state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
-            {
-                continue;
-            }
-
-            Int128 diskBytes = worker.Resources.DiskBytes;
-            var usedBytes = (long)(diskBytes * worker.Load.DiskMilliPercent / FullDiskMilliPercent);
-            var bytesPerReplica = usedBytes / worker.Shards.Count;
-            var isUsageKnown = bytesPerReplica > 0;
-            var isLowestSoFar = lowest is null || bytesPerReplica < lowest.Value;
-            if (isUsageKnown && isLowestSoFar)
-            {
-                lowest = bytesPerReplica;
-            }
-        }
-
-        return lowest;
-    }
 }

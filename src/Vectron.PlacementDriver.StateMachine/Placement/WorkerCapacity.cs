@@ -13,6 +13,9 @@ internal static class WorkerCapacity
     // Vectron's workers report the memory of their process, about 13 MB, which says nothing about their machine.
     private const long MinPlausibleMemoryBytes = 256L << 20;
 
+    // They also all claim this disk, unless they have change 20.
+    private const long ClaimedDiskBytes = 500L << 30;
+
     /// <summary>Measures capacity by memory, which limits the size of a vector index, or else by disk size.</summary>
     /// <param name="eligibleWorkers">The workers that may get replicas now. Only older levels compare these.</param>
     /// <param name="allWorkers">All workers. Current levels compare these, so maintenance changes nothing.</param>
@@ -21,7 +24,7 @@ internal static class WorkerCapacity
     public static Func<Worker, ulong> ChooseCapacityFunction(
         ImmutableArray<Worker> eligibleWorkers, IEnumerable<Worker> allWorkers, int featureLevel) =>
         featureLevel >= Level4.CollectionSpread
-            ? CreateCapacityFunction(allWorkers)
+            ? CreateCapacityFunction(allWorkers, featureLevel)
             : CreateFunctionForOlderLevels(eligibleWorkers, featureLevel);
 
     /// <summary>The rounded sizes of a worker; 0 for a size that is missing or implausible.</summary>
@@ -33,10 +36,10 @@ internal static class WorkerCapacity
         return (memory, disk);
     }
 
-    private static Func<Worker, ulong> CreateCapacityFunction(IEnumerable<Worker> workers)
+    private static Func<Worker, ulong> CreateCapacityFunction(IEnumerable<Worker> workers, int featureLevel)
     {
         var possibleHosts = workers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false });
-        var sizes = possibleHosts.Select(worker => Measure(worker.Resources)).ToArray();
+        var sizes = possibleHosts.Select(MeasureForShares).ToArray();
         var isEveryMemoryKnown = Array.TrueForAll(sizes, size => size.Memory > 0);
         if (isEveryMemoryKnown)
         {
@@ -48,7 +51,12 @@ internal static class WorkerCapacity
         var typicalMemory = FindMedian(sizes.Select(size => size.Memory));
         var typicalDisk = FindTypicalDisk(sizes) ?? 1;
         var typicalCapacity = typicalMemory ?? typicalDisk;
-        return worker => EstimateCapacity(worker, typicalCapacity, typicalDisk);
+        return worker => EstimateCapacity(MeasureForShares(worker), typicalCapacity, typicalDisk);
+
+        (ulong Memory, ulong Disk) MeasureForShares(Worker worker) =>
+            worker.Resources.DiskBytes == ClaimedDiskBytes && featureLevel >= Level14.ClaimedDisks
+                ? (Measure(worker.Resources).Memory, 0)
+                : Measure(worker.Resources);
     }
 
     // Returns the lower median of the known sizes (those above 0); null if no size is known.
@@ -71,9 +79,9 @@ internal static class WorkerCapacity
         return FindMedian(allDisks);
     }
 
-    private static ulong EstimateCapacity(Worker worker, ulong typicalCapacity, ulong typicalDisk)
+    private static ulong EstimateCapacity((ulong Memory, ulong Disk) sizes, ulong typicalCapacity, ulong typicalDisk)
     {
-        var (memory, disk) = Measure(worker.Resources);
+        var (memory, disk) = sizes;
         if (memory > 0)
         {
             return memory;

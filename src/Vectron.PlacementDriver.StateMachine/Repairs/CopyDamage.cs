@@ -13,18 +13,29 @@ namespace Vectron.PlacementDriver.StateMachine.Repairs;
 /// </remarks>
 public static class CopyDamage
 {
-    /// <summary>Whether a replica is marked or unverified, has a poor index, or differs from an unmarked one.</summary>
+    /// <summary>Whether a replica is outvoted or unverified, has a poor index, or differs from a sound one.</summary>
     public static bool IsDamaged(Replica replica) =>
         replica.Reason > CopyReason.Doubt
+        || replica.HasOutlyingCount
         || replica.HasPoorIndex
         || IsDisputedAndAboutToLeave(replica.Shard, replica.WorkerId)
-        || GetDifferences(replica.Shard).Any(difference => CountsAgainst(difference, replica));
+        || GetCurrentDifferences(replica).Any(difference => CountsAgainst(difference, replica));
 
-    /// <summary>Whether a scrub has ever seen the replica hold something that may be on no sound copy.</summary>
+    /// <summary>Whether a scrub or a count has seen the replica hold something that may be on no sound copy.</summary>
     public static bool IsDisputed(Replica replica) =>
         replica.Shard.DisputedCopies?.Contains(replica.WorkerId) == true
         || replica.Reason == CopyReason.Stale
-        || GetDifferences(replica.Shard).Any(difference => DisputesHolder(difference, replica));
+        || replica.Shard.CountDifference?.FindOutlier(replica.WorkerId) is { HasMore: true }
+        || GetCurrentDifferences(replica).Any(difference => DisputesHolder(difference, replica));
+
+    /// <summary>Whether a copy is both damaged and disputed. It may then be the only complete one.</summary>
+    internal static bool MayHoldLostWrites(in Replica replica)
+    {
+        // Plans ask this very often, and most shards have no finding at all.
+        var hasNoFinding = replica.Shard
+            is { CopyRecords: null, DisputedCopies: null, CountDifference: null, Scrub: null or { Differences: null } };
+        return !hasNoFinding && IsDisputed(replica) && IsDamaged(replica);
+    }
 
     /// <summary>Whether a shard has a marked replica, or a repair on record.</summary>
     internal static bool MayNeedRepair(Shard? shard) =>
@@ -86,7 +97,7 @@ public static class CopyDamage
     {
         Repair = shard.Repair?.WorkerId == workerId ? null : shard.Repair,
         DisputedCopies = CopyRecords.NullIfEmpty((shard.DisputedCopies ?? []).Remove(workerId)),
-        CountDifference = shard.CountDifference?.Concerns(workerId) == true ? null : shard.CountDifference,
+        CountDifference = shard.CountDifference?.Without(workerId),
     };
 
     /// <summary>The differences between a shard's copies that scrubs or counts have shown.</summary>
@@ -94,6 +105,17 @@ public static class CopyDamage
     {
         var scrubbed = shard.Scrub?.Differences ?? [];
         return shard.CountDifference is { } counted ? scrubbed.Add(new(counted.WorkerId, counted.HolderId)) : scrubbed;
+    }
+
+    // A difference from a copy that is gone says nothing about those that remain.
+    private static IEnumerable<CopyDifference> GetCurrentDifferences(Replica replica)
+    {
+        var (state, shard) = (replica.State, replica.Shard);
+        return state.FeatureLevel < Level14.KeptDisputes
+            ? GetDifferences(shard)
+            : GetDifferences(shard).Where(each => IsPresent(each.WorkerId) && IsPresent(each.HolderId));
+
+        bool IsPresent(ulong id) => shard.Replicas.Contains(id) && !state.GetReplica(shard, id).IsDiskLost;
     }
 
     private static bool HasSurplus(Shard shard) => shard.Replicas.Length > shard.ReplicationFactor;
@@ -114,11 +136,11 @@ public static class CopyDamage
         }
 
         var otherId = difference.WorkerId == replica.WorkerId ? difference.HolderId : difference.WorkerId;
-        return !replica.State.GetReplica(replica.Shard, otherId).IsMarked;
+        return !replica.State.GetReplica(replica.Shard, otherId).IsOutvoted;
     }
 
-    // It is only to be expected that an unmarked copy holds what a marked one lacks.
+    // It is only to be expected that a sound copy holds what an outvoted one lacks.
     private static bool DisputesHolder(CopyDifference difference, Replica holder) =>
         difference.HolderId == holder.WorkerId
-        && (holder.IsMarked || !holder.State.GetReplica(holder.Shard, difference.WorkerId).IsMarked);
+        && (holder.IsOutvoted || !holder.State.GetReplica(holder.Shard, difference.WorkerId).IsOutvoted);
 }

@@ -12,4 +12,7 @@ public readonly record struct CopyToRepair(ulong ShardId, ulong WorkerId, ulong 
 {
     /// <summary>The <see cref="Copies.CopyFinding.AtRiskPerMille"/> that the operator saw; null for none.</summary>
     public int? AtRiskPerMille { get; init; }
+
+    /// <inheritdoc cref="CopyRepair.OnlyAcceptsLoss"/>
+    public bool? OnlyAcceptsLoss { get; init; }
 }

@@ -26,11 +26,11 @@ internal static class RepairConsent
 
     /// <summary>Whether an operator has asked for the shard's repair since the last restore.</summary>
     public static bool IsRequested(Shard shard) =>
-        shard.Repair is { RequestEpoch: { } epoch } && !shard.WasRestoredSince(epoch);
+        HasOperatorSpoken(shard) && shard.Repair!.OnlyAcceptsLoss is null;
 
     /// <summary>Whether an operator's request gives up what only a worker's copy holds.</summary>
     internal static bool AcceptsLoss(Shard shard, ulong workerId) =>
-        IsRequested(shard) && shard.Repair is { AcceptsLoss: true } repair && repair.WorkerId == workerId;
+        HasOperatorSpoken(shard) && shard.Repair is { AcceptsLoss: true } repair && repair.WorkerId == workerId;
 
     /// <summary>Explains why only an operator, or only a new request, can give a copy up; null if it may go.</summary>
     internal static CodedMessage? FindObstacle(Replica damaged)
@@ -58,6 +58,9 @@ internal static class RepairConsent
             .Any(finding => finding.WorkerId == repair.WorkerId && finding.AtRiskPerMille > limitPerMille);
         return hasGrown ? repair with { AcceptsLoss = null, AcceptedPerMille = null } : repair;
     }
+
+    private static bool HasOperatorSpoken(Shard shard) =>
+        shard.Repair is { RequestEpoch: { } epoch } && !shard.WasRestoredSince(epoch);
 
     private static CodedMessage? FindObstacleIfUnasked(Replica damaged)
     {

@@ -84,7 +84,7 @@ internal static class RepairMoves
         ? damaged.Shard with { LeaderId = damaged.Shard.Replicas.FirstOrDefault(id => id != damaged.WorkerId) }
         : damaged.Shard;
 
-    // A dead replica is replaced whatever it holds, but no sooner than without a repair, and only with a successor.
+    // A dead replica is replaced like any other, but no sooner than without a repair, and only with a successor.
     private static bool IsReplacedAsDead(in Replica replica) =>
         replica.IsDead
         && !OnlyRemoves(replica.Shard.Move)

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.StateMachine.Repairs;
 
 /// <summary>
 /// Records that an operator wants damaged copies replaced. The planner starts the moves as the limits allow. Skips the
-/// copies that cannot be repaired, and returns the number of the others.
+/// copies that cannot be repaired, and returns the number of the others. An operator can also just accept the loss of
+/// a copy, which needs neither a scrub nor a way to repair it.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if all copies are skipped, or the cluster is frozen.
@@ -36,17 +37,25 @@ public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Comma
             return "at_risk_per_mille must be from 0 to 1000";
         }
 
+        if (Copies.Any(copy => copy is { OnlyAcceptsLoss: false } or { OnlyAcceptsLoss: true, AcceptsLoss: false }))
+        {
+            return "only_accept_loss needs accept_loss";
+        }
+
         var hasRepeatedShard = Copies.DistinctBy(copy => copy.ShardId).Count() < Copies.Length;
         return hasRepeatedShard ? "copies must not name a shard twice" : null;
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => Level13.CopyRepairs;
+    public override int GetRequiredFeatureLevel() =>
+        !Copies.IsDefault && Copies.Any(copy => copy.OnlyAcceptsLoss is not null)
+            ? Level14.KeptDisputes
+            : Level13.CopyRepairs;
 
     /// <inheritdoc/>
     public override int EstimateBytes()
     {
-        const int BytesPerCopy = 128;
+        const int BytesPerCopy = 160;
         return base.EstimateBytes() + (BytesPerCopy * Copies.Length);
     }
 
@@ -123,6 +132,13 @@ public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Comma
             return MessageCode.RepairOfSoundCopy.With(copy.WorkerId, shard.Id);
         }
 
+        if (copy.OnlyAcceptsLoss == true)
+        {
+            // A shard has one record, and a running repair needs its own.
+            var isOtherCopyRepaired = RepairMoves.IsUnderWay(shard) && shard.Move!.SourceId != copy.WorkerId;
+            return isOtherCopyRepaired ? MessageCode.RepairAwaitsMove.With(shard.Id) : null;
+        }
+
         return CopyDamage.IsDisputed(replica) && !copy.AcceptsLoss
             ? MessageCode.RepairMayLoseWrites.With(copy.WorkerId, shard.Id, shard.Collection)
             : FindRefusal(context, replica);
@@ -130,8 +146,10 @@ public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Comma
 
     private static void Record(PlacementDraft draft, Shard shard, CopyToRepair copy)
     {
+        var isRequested = RepairConsent.IsRequested(shard) && shard.Repair!.WorkerId == copy.WorkerId;
         var repair = new CopyRepair(copy.WorkerId)
         {
+            OnlyAcceptsLoss = isRequested ? null : copy.OnlyAcceptsLoss,
             RequestEpoch = RepairConsent.IsRequested(shard) ? shard.Repair!.RequestEpoch : shard.Epoch,
             AcceptsLoss = copy.AcceptsLoss ? true : null,
             AcceptedPerMille = copy.AcceptsLoss ? copy.AtRiskPerMille : null,
@@ -142,7 +160,12 @@ public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Comma
         }
 
         draft.Put(shard with { Repair = repair });
-        var code = copy.AcceptsLoss ? MessageCode.RepairRequestedWithLoss : MessageCode.RepairRequested;
+        var code = copy switch
+        {
+            { OnlyAcceptsLoss: true } => MessageCode.CopyGivenUp,
+            { AcceptsLoss: true } => MessageCode.RepairRequestedWithLoss,
+            _ => MessageCode.RepairRequested,
+        };
         draft.AddHistoryEntry(
             HistorySubject.Move, code.With(copy.WorkerId, shard.Id), shardId: shard.Id, collection: shard.Collection);
     }

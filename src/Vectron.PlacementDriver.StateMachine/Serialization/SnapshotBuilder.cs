@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
 using Vectron.PlacementDriver.StateMachine.Repairs;
@@ -42,6 +43,7 @@ internal sealed class SnapshotBuilder
     private readonly List<ulong> damagedShardIds = [];
     private readonly FormerHostAddresses formerHostAddresses = new();
     private long formerHostCount;
+    private OutvotedCopies outvotedCopies = OutvotedCopies.None;
     private ImmutableSortedSet<ulong> searchOnlyWorkerIds = [];
     private SnapshotGlobals? globals;
     private IncomingBackup? incomingBackup;
@@ -170,6 +172,7 @@ internal sealed class SnapshotBuilder
             MisreplicatedShards = ImmutableSortedSet.CreateRange(misreplicatedShardIds),
             NeverLedShards = ImmutableSortedSet.CreateRange(neverLedShardIds),
             DamagedShards = ImmutableSortedSet.CreateRange(damagedShardIds),
+            OutvotedCopies = outvotedCopies,
             FormerHostCount = formerHostCount,
             Reshapes = reshapes.ToImmutable(),
             Collections = collections.ToImmutable(),
@@ -220,6 +223,7 @@ internal sealed class SnapshotBuilder
             neverLedShardIds.Add(shard.Id);
         }
 
+        outvotedCopies = outvotedCopies.Update(before: null, shard);
         if (CopyDamage.MayNeedRepair(shard))
         {
             damagedShardIds.Add(shard.Id);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Shards;
@@ -40,12 +41,34 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
             var withdrawsRequest = preference.LeaderId == 0;
             if (withdrawsRequest || CanTransferTo(draft, shard, preference.LeaderId))
             {
-                draft.Put(shard with { PreferredLeaderId = preference.LeaderId });
-                draft.MarkHostListsChanged(shard, requiresAction: true);
+                Prefer(draft, shard, preference.LeaderId);
             }
         }
 
         return CommandOutcome.Accepted();
+    }
+
+    /// <summary>Withdraws the preferences for a suspect worker. Each attempt to reach it holds a shard's writes.</summary>
+    internal static void WithdrawAllFor(PlacementDraft draft, Worker worker)
+    {
+        if (draft.FeatureLevel < Level14.WithdrawnPreferences || draft.Freeze is not null)
+        {
+            return;
+        }
+
+        foreach (var id in worker.ShardIds)
+        {
+            if (draft.FindShard(id) is { } shard && shard.PreferredLeaderId == worker.Id)
+            {
+                Prefer(draft, shard, leaderId: 0);
+            }
+        }
+    }
+
+    private static void Prefer(PlacementDraft draft, Shard shard, ulong leaderId)
+    {
+        draft.Put(shard with { PreferredLeaderId = leaderId });
+        draft.MarkHostListsChanged(shard, requiresAction: true);
     }
 
     private static bool CanTransferTo(PlacementDraft draft, Shard shard, ulong newLeaderId)

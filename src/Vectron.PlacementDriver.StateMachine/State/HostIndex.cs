@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Assignments;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -26,6 +27,9 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
     /// <summary>Active shards that have a marked replica or a repair on record.</summary>
     public ImmutableSortedSet<ulong> DamagedShards { get; private set; } = initialState.DamagedShards;
 
+    /// <inheritdoc cref="Copies.OutvotedCopies"/>
+    public OutvotedCopies OutvotedCopies { get; private set; } = initialState.OutvotedCopies;
+
     /// <summary>The number of former hosts in all shards.</summary>
     public long FormerHostCount { get; private set; } = initialState.FormerHostCount;
 
@@ -47,6 +51,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
     {
         FormerHostCount += (after?.FormerHosts.Length ?? 0) - (before?.FormerHosts.Length ?? 0);
         DamagedShards = AddOrRemove(DamagedShards, shardId, CopyDamage.MayNeedRepair(after));
+        OutvotedCopies = OutvotedCopies.Update(before, after);
         if (before is null || after is null || AssignmentBytes.IsAffected(before, after))
         {
             AssignmentBytes = AssignmentBytes

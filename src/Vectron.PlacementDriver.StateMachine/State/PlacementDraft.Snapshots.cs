@@ -83,6 +83,7 @@ internal sealed partial class PlacementDraft
         MisreplicatedShards = hostIndex.MisreplicatedShards,
         NeverLedShards = hostIndex.NeverLedShards,
         DamagedShards = hostIndex.DamagedShards,
+        OutvotedCopies = hostIndex.OutvotedCopies,
         FormerHostCount = hostIndex.FormerHostCount,
         ListSizes = ListSizes,
         AssignmentBytes = AssignmentBytes,

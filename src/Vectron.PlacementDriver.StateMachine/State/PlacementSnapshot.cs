@@ -176,6 +176,9 @@ public sealed record PlacementSnapshot : IPlacementState
     /// <summary>Ids of the active shards that have a marked replica or a repair on record, ascending.</summary>
     public ImmutableSortedSet<ulong> DamagedShards { get; init; } = [];
 
+    /// <inheritdoc cref="Copies.OutvotedCopies"/>
+    internal Copies.OutvotedCopies OutvotedCopies { get; init; } = Copies.OutvotedCopies.None;
+
     /// <summary>The number of former hosts in all shards. It follows from the shards, and is not stored.</summary>
     public long FormerHostCount { get; init; }
 

@@ -140,6 +140,20 @@ public readonly partial struct Replica
     }
 
     /// <summary>
+    /// Whether the replica runs, but has been outside its group for as long as a silent one takes to die. Nothing
+    /// replaces it unasked, because the cause may be a whole zone's network.
+    /// </summary>
+    public bool IsStranded => StaysOutside && TimeOutsideMs >= State.Settings.EffectiveDownAfterMs;
+
+    /// <summary>For how long the worker's present process has named no leader for the shard; else 0.</summary>
+    internal long TimeOutsideMs => OutsideSinceUnixMs is { } sinceUnixMs && Worker is not null
+        ? Worker.LastHeartbeatUnixMs - Math.Max(sinceUnixMs, Worker.RegisteredUnixMs)
+        : 0;
+
+    /// <summary>Whether the group does without the replica, so that a move removes it before it adds another.</summary>
+    internal bool IsAbsent => !IsLive || (State.FeatureLevel >= Level14.AbsentSources && IsStranded);
+
+    /// <summary>
     /// Whether the replica of a new shard has probably started since its worker's last heartbeat. One replica may
     /// report the first leader several seconds before the others report that they run.
     /// </summary>

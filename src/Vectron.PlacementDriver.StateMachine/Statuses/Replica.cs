@@ -130,6 +130,12 @@ public readonly partial struct Replica
     /// <summary>Whether a scrub found that the copy lacks vectors or is stale.</summary>
     public bool IsMarked => Shard.FindReasonRecord(WorkerId) is { Reason: >= CopyReason.Stale } || HasLegacyMark;
 
+    /// <summary>Whether the copy's vector count has lastingly differed from that of a majority.</summary>
+    public bool HasOutlyingCount => Shard.CountDifference?.FindOutlier(WorkerId) is not null;
+
+    /// <summary>Whether a scrub or the counts have decided against the copy. The majority can be wrong.</summary>
+    public bool IsOutvoted => IsMarked || HasOutlyingCount;
+
     // An old state keeps its marks in a list of their own, also while a restore converts it.
     private bool HasLegacyMark => Shard.MarkedCopies?.Contains(WorkerId) == true;
 

@@ -1,4 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Workers;
@@ -8,7 +10,7 @@ namespace Vectron.PlacementDriver.StateMachine.Workers;
 /// keeps the keys of a dropped shard gains nothing from such moves. The planning reads this record to stop them.
 /// </summary>
 /// <param name="Replicas">How many replicas have left.</param>
-/// <param name="ExpectedMilliPercent">What they should have freed, if each took an equal share of the disk.</param>
+/// <param name="ExpectedMilliPercent">What they should have freed, by the estimate of their sizes.</param>
 /// <param name="PeakMilliPercent">The highest disk usage at which one of them left.</param>
 /// <param name="UnixMs">When the last one left, by the cluster clock.</param>
 public sealed record DiskRelief(int Replicas, long ExpectedMilliPercent, int PeakMilliPercent, long UnixMs)
@@ -17,8 +19,9 @@ public sealed record DiskRelief(int Replicas, long ExpectedMilliPercent, int Pea
     private const int MinFreedMilliPercent = 500;
 
     /// <summary>Call this just before a move takes its shard from the source's assignment list.</summary>
-    internal static void RecordRelease(PlacementDraft draft, ShardMove move)
+    internal static void RecordRelease(PlacementDraft draft, Shard shard)
     {
+        var move = shard.Move!;
         if (draft.FeatureLevel < Level13.DiskReliefs || move.Cause != MoveCause.FullDisk)
         {
             return;
@@ -33,7 +36,7 @@ public sealed record DiskRelief(int Replicas, long ExpectedMilliPercent, int Pea
         var earlier = source.DiskRelief ?? new DiskRelief(0, 0, 0, 0);
         var relief = new DiskRelief(
             earlier.Replicas + 1,
-            earlier.ExpectedMilliPercent + (used / source.Shards.Count),
+            earlier.ExpectedMilliPercent + new DiskEstimator(draft).GetMilliPercent(source, shard),
             Math.Max(earlier.PeakMilliPercent, used),
             draft.ClockUnixMs);
         draft.Put(source with { DiskRelief = relief });

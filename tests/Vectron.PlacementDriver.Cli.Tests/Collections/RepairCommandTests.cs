@@ -60,11 +60,45 @@ public sealed class RepairCommandTests
         fixture.Workers[1].LoseVector(id);
         fixture.Workers[2].LoseVector(id);
 
-        var run = await RepairAsync(fixture, "docs");
+        var run = await RepairAsync(fixture, "docs", "--accept-loss");
 
         run.ExitCode.Should().Be((int)ExitCode.NotConfirmed, "{0}", run);
         run.Errors.Should().ContainAll("the copy on worker 1", "LOSES", id, "add --yes");
         fixture.Replication.Current.Shards.Values.Should().OnlyContain(shard => shard.Repair == null);
+    }
+
+    [Fact]
+    public async Task Yes_AcceptsNoLoss_ButRepairsTheOtherShards()
+    {
+        await using var fixture = await StartAsync();
+        await fixture.RunAsync("scheduling", "pause", "copy-repair");
+        var ids = (await WriteAsync(fixture)).DistinctBy(fixture.Docs.GetShardId).ToArray();
+        fixture.Workers[1].LoseVector(ids[0]);
+        Array.ForEach(ids[..2], fixture.Workers[2].LoseVector);
+
+        var run = await RepairAsync(fixture, "docs", "--yes");
+
+        run.ExitCode.Should().Be(7, "{0}", run);
+        run.Output.Should().ContainAll("needs --accept-loss", ids[0]);
+        fixture.Replication.Current.Shards.Values.Where(shard => shard.Repair is not null).Select(shard => shard.Id)
+            .Should().Equal(fixture.Docs.GetShardId(ids[1]));
+    }
+
+    [Fact]
+    public async Task AcceptLoss_OfANamedCopy_CountsAlsoOnAStoppedWorkerWithoutFullSnapshots()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        var id = (await WriteAsync(fixture))[0];
+        fixture.Workers[1].LoseVector(id);
+        fixture.Workers[2].LoseVector(id);
+        await fixture.ScrubAsync();
+        await fixture.Workers[0].StopAsync();
+
+        var run = await RepairAsync(fixture, "docs", "--worker", "1", "--accept-loss", "--yes");
+
+        run.Output.Should().Contain("the copy on worker 1 is given up");
+        fixture.Replication.Current.Shards[fixture.Docs.GetShardId(id)].Repair
+            .Should().BeEquivalentTo(new { WorkerId = 1, AcceptsLoss = true, OnlyAcceptsLoss = true });
     }
 
     [Fact]

@@ -102,9 +102,19 @@ public sealed class LaggingReplicaTests
     [Fact]
     public void Advice_ForALagThatOutlastsTheIdleTime_PromisesNoEnd()
     {
-        fixture.Round(groupIndex: 800, thirdIndex: 730, afterMs: 600_000);
+        fixture.Round(groupIndex: 800, thirdIndex: 730, afterMs: 400_000);
 
         fixture.State.GetFinding("replicas-behind")!.Advice.Should().Match("*ASYNC_INDEX=0*otherwise restart it*");
+    }
+
+    [Fact]
+    public void Lag_ThatLastsAsLongAsADeadWorkerIsAwaited_IsAFaultWithThreeSteps()
+    {
+        fixture.Round(groupIndex: 800, thirdIndex: 730, afterMs: 600_000);
+
+        var finding = fixture.State.GetFinding("replicas-behind")!;
+        finding.Severity.Should().Be(Severity.Error);
+        finding.Advice.Should().Match("*raft ports*restart worker 3*'vectron-pd moves start 1 --from 3 --to WORKER'*");
     }
 
     [Theory]

@@ -74,6 +74,19 @@ internal sealed class RepairScenario
         Scrub([Lacking(workerId)], [.. holderIds.Select(id => new CopyDifference(workerId, id))], shardId: shardId);
     }
 
+    /// <summary>Records a scrub that calls a copy stale, as if the others had lost the same inserts.</summary>
+    public void Dispute(ulong workerId) => Scrub([new(workerId, CopyVerdict.Stale, 100)]);
+
+    /// <summary>Records that some copies of shard 1 have fewer vectors than a majority.</summary>
+    public void Outvote(params ulong[] workerIds)
+    {
+        var difference = new CountDifference(workerIds[0], 400, Shard.Replicas.Except(workerIds).First(), 600)
+        {
+            Outliers = [.. workerIds.Select(id => new CountOutlier(id, HasMore: false))],
+        };
+        Cluster.Apply(new RecordComparedCounts([new(1, Shard.Epoch) { Difference = difference }]));
+    }
+
     public CommandOutcome Request(ulong workerId, bool acceptsLoss = false, ulong shardId = 1) => Cluster.Apply(
         new RequestRepairs([new CopyToRepair(shardId, workerId, Cluster.Shard(shardId).Epoch, acceptsLoss)]));
 

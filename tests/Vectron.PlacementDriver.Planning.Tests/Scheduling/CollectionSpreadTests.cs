@@ -76,7 +76,9 @@ public sealed class CollectionSpreadTests
     [InlineData(13, 1_000, 32)]
     public void Capacity_OfAWorkerWithoutUsableMemory_IsEstimatedForThatWorkerOnly(long mebibytes, long diskGibibytes, ulong expectedGibibytes)
     {
-        WorkerResources[] sizes = [new(4, 16L << 30, 500L << 30), new(4, 16L << 30, 500L << 30), new(4, 64L << 30, 500L << 30), new(4, mebibytes << 20, diskGibibytes << 30)];
+        WorkerResources typical = new(4, 16L << 30, 510L << 30);
+        WorkerResources[] sizes =
+            [typical, typical, typical with { MemoryBytes = 64L << 30 }, new(4, mebibytes << 20, diskGibibytes << 30)];
         var workers = sizes.Select((size, i) => new Worker { Id = (ulong)i + 1, GrpcAddress = "", RaftAddress = "", Resources = size }).ToArray();
 
         foreach (var eligible in new[] { workers, workers[..3] })

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
 
 namespace Vectron.PlacementDriver.Planning.Tests.Scheduling;
@@ -32,6 +33,18 @@ public sealed class LeaderPlannerTests
         workers.RunFor(60_000);
 
         new ulong[] { 1, 2, 3 }.Select(id => CountShardsLedBy(cluster, id)).Should().Equal(20, 20, 20);
+    }
+
+    [Fact]
+    public void SuspectWorker_LosesItsPreferencesAtOnce_AndGetsNoNewOnes()
+    {
+        var (cluster, _) = CreateCluster(60, WorkerCapability.LeaderTransfer);
+        cluster.Current.Shards.Values.Should().Contain(shard => shard.PreferredLeaderId == 2);
+
+        cluster.Apply(new MarkWorkersSuspect([new(2, cluster.UnixMs)]));
+
+        cluster.Current.Shards.Values.Should().NotContain(shard => shard.PreferredLeaderId == 2);
+        LeaderPlanner.Plan(cluster.Current).Should().NotBeEmpty().And.NotContain(each => each.LeaderId == 2);
     }
 
     [Fact]

@@ -24,6 +24,7 @@ public sealed class RetainedBudgetTests(ITestOutputHelper output)
     private static readonly string[] CountedIndexes =
     [
         "SearchOnlyWorkerIds", "MovingShards", "MisreplicatedShards", "NeverLedShards", "DamagedShards", "Reshapes",
+        "OutvotedCopies",
         "Troubles",
         "ListSizes",
         "AssignmentBytes",

@@ -12,6 +12,7 @@ internal sealed class DamageEvidence(StormRun storm)
     private const int SecondsToShowDifference = 60;
 
     private readonly Dictionary<(ulong ShardId, ulong WorkerId), (string Witness, TimeSpan At)> shown = [];
+    private readonly Dictionary<(ulong ShardId, ulong WorkerId), TimeSpan> outvotedAt = [];
     private readonly Dictionary<(ulong ShardId, ulong WorkerId), int> secondsWithOtherCount = [];
     private readonly Dictionary<ulong, (int WriteCount, int Seconds)> quietByShard = [];
     private int seenLossCount;
@@ -24,10 +25,15 @@ internal sealed class DamageEvidence(StormRun storm)
             ? found.Witness
             : null;
 
+    /// <summary>Whether a majority had shown the loss, so that the driver could tell which copy is wrong.</summary>
+    public bool WasOutvoted(ulong shardId, ulong workerId) =>
+        outvotedAt.TryGetValue((shardId, workerId), out var at) && storm.Now - at > StormRun.NoticeTime;
+
     /// <summary>A restored driver has lost what it was shown.</summary>
     public void Forget()
     {
         shown.Clear();
+        outvotedAt.Clear();
         secondsWithOtherCount.Clear();
         storm.Run.SeenLosses.Clear();
         seenLossCount = 0;
@@ -44,6 +50,12 @@ internal sealed class DamageEvidence(StormRun storm)
             }
         }
 
+        foreach (var copy in storm.Run.OutvotedCopies)
+        {
+            outvotedAt.TryAdd(copy, storm.Now);
+        }
+
+        storm.Run.OutvotedCopies.Clear();
         foreach (var shard in storm.ActiveShards.Where(shard => storm.Groups.WasDamaged(shard.Id)))
         {
             WasAnyCopyDamaged = true;
@@ -57,6 +69,7 @@ internal sealed class DamageEvidence(StormRun storm)
         foreach (var copy in shown.Keys.Where(copy => storm.Groups.GetCopy(copy.ShardId, copy.WorkerId).IsWhole))
         {
             shown.Remove(copy);
+            outvotedAt.Remove(copy);
             secondsWithOtherCount.Remove(copy);
             storm.Run.SeenLosses.RemoveWhere(loss => (loss.ShardId, loss.WorkerId) == copy);
         }
@@ -82,13 +95,14 @@ internal sealed class DamageEvidence(StormRun storm)
         }
 
         var rightCount = storm.Groups.CountVectors(shard.Id, reporting[true].First());
-        foreach (var copy in reporting[false].Select(id => (shard.Id, id)).Where(copy => !shown.ContainsKey(copy)))
+        foreach (var copy in reporting[false].Select(id => (shard.Id, id)).Where(each => !outvotedAt.ContainsKey(each)))
         {
             var differs = storm.Groups.CountVectors(shard.Id, copy.id) != rightCount;
             secondsWithOtherCount[copy] = differs ? secondsWithOtherCount.GetValueOrDefault(copy) + 1 : 0;
             if (secondsWithOtherCount[copy] >= SecondsToShowDifference)
             {
-                shown[copy] = ("counts", storm.Now);
+                shown.TryAdd(copy, ("counts", storm.Now));
+                outvotedAt[copy] = storm.Now;
             }
         }
     }

@@ -6,8 +6,11 @@ internal enum Excuse
     /// <summary>A copy had silently lost writes, and no scrub or count had shown that.</summary>
     UnseenLoss,
 
-    /// <summary>Most copies had lost writes, so neither a scrub nor counts could tell which copy is right.</summary>
+    /// <summary>No majority of right copies could be read, so neither a scrub nor counts could tell which copy is right.</summary>
     SharedLoss,
+
+    /// <summary>Each worker that could serve a shard had a damaged copy of another, which a fan-out reads too.</summary>
+    NoSoundWorker,
 
     /// <summary>A replica lagged so little that its indexes could not tell whether it needed a snapshot.</summary>
     UnclearLag,

@@ -13,6 +13,9 @@ internal sealed class FaultPlayer(StormRun storm, ImmutableArray<AimedFault> fau
     // A fault whose phase has not come by then strikes anyway.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
+    // A repair comes late: after the time until a worker is down, or after the operator's last step.
+    private static readonly TimeSpan PatienceForRepairs = TimeSpan.FromMinutes(15);
+
     private int struckCount;
     private AimedFault? waiting;
 
@@ -42,9 +45,27 @@ internal sealed class FaultPlayer(StormRun storm, ImmutableArray<AimedFault> fau
         {
             waiting = fault;
             StrikeIfInPhase();
-            storm.Schedule(Patience, () => StrikeIfWaiting(fault, Phase.Any, storm.ActiveShards));
+            var waitingSince = storm.Now;
+            storm.Schedule(Patience, () => StrikeUnlessRepairIsDue(fault, waitingSince));
         });
     }
+
+    private void StrikeUnlessRepairIsDue(AimedFault fault, TimeSpan waitingSince)
+    {
+        var waitsOn = fault.Phase is >= Phase.RepairStarting and <= Phase.RepairRemoving
+            && storm.Now - waitingSince < PatienceForRepairs
+            && storm.ActiveShards.Any(NeedsRepair);
+        if (waitsOn)
+        {
+            storm.Schedule(TimeSpan.FromSeconds(30), () => StrikeUnlessRepairIsDue(fault, waitingSince));
+            return;
+        }
+
+        StrikeIfWaiting(fault, Phase.Any, storm.ActiveShards);
+    }
+
+    private bool NeedsRepair(Shard shard) => shard.Replicas.Any(id =>
+        storm.FindProcess(id) is not { IsUp: true } || !storm.Groups.GetCopy(shard.Id, id).IsWhole);
 
     private void StrikeIfInPhase()
     {

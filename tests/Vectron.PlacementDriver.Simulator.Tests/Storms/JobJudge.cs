@@ -22,6 +22,10 @@ internal sealed class JobJudge(StormRun run, Storm storm, FaultPlayer faults)
     private TimeSpan openAt;
     private TimeSpan changedAt;
     private ulong lastEpochSum;
+    private int lastUpCount;
+
+    // A worker that the operator brings back, or adds, gives the driver new work.
+    private TimeSpan workerCameAt;
     private int lookCount;
 
     public void Look()
@@ -50,7 +54,7 @@ internal sealed class JobJudge(StormRun run, Storm storm, FaultPlayer faults)
             return;
         }
 
-        var calmSince = new[] { faultsEnd, storm.Cluster.LastStepEnd }.Max();
+        var calmSince = new[] { faultsEnd, storm.Cluster.LastStepEnd, workerCameAt }.Max();
         if (run.Now - new[] { openAt, calmSince }.Max() >= QuietTime)
         {
             End(jobTime: openAt);
@@ -67,6 +71,9 @@ internal sealed class JobJudge(StormRun run, Storm storm, FaultPlayer faults)
         var epochSum = run.State.Shards.Values.Aggregate(0UL, (sum, shard) => sum + shard.Epoch);
         changedAt = epochSum == lastEpochSum ? changedAt : run.Now;
         lastEpochSum = epochSum;
+        var upCount = run.Processes.Count(process => process.IsUp);
+        workerCameAt = upCount > lastUpCount ? run.Now : workerCameAt;
+        lastUpCount = upCount;
     }
 
     private bool IsOverdue(List<(Shard Shard, string Problem)> open, TimeSpan calmSince)

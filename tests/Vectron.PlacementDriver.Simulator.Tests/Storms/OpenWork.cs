@@ -70,6 +70,14 @@ internal sealed class OpenWork
             return Excuse.MissingConsent;
         }
 
+        // Beside a surplus or a mark, only a scrub could show what an absent worker's copy alone holds.
+        var needsAllCopies = (shard.Replicas.Length > shard.ReplicationFactor && shard.IsSurplusFromMove is null)
+            || storm.State.GetReplicas(shard).Any(replica => replica.IsMarked);
+        if (needsAllCopies && !members.All(Absences.IsConnected))
+        {
+            return Excuse.MissingWorker;
+        }
+
         // No order reaches a group without a majority, or one whose leader cannot reach the driver.
         var leaderId = NodeIds.GetWorkerId(storm.Groups.GetView(shard.Id)?.Leader ?? 0);
         var isOutOfReach = storm.Groups.CanCommit(shard.Id)

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
 
@@ -131,15 +132,33 @@ internal sealed class RouteJudge(StormRun storm)
             return null;
         }
 
-        if (CountWholeCopies(shard) <= shard.Replicas.Length / 2)
+        if (CountWholeCopies(shard) <= shard.Replicas.Length / 2 || !storm.Evidence.WasOutvoted(shard.Id, process.Id))
         {
             storm.Allow(Excuse.SharedLoss);
+            return null;
+        }
+
+        if (!isRouted && IsNeededByAnotherShard(shard.Collection, process.Id))
+        {
+            storm.Allow(Excuse.NoSoundWorker);
             return null;
         }
 
         return isRouted
             ? $"a copy stays routed after {witness} had shown its loss"
             : "a fan-out search reaches a damaged copy through another shard's route";
+    }
+
+    private bool IsNeededByAnotherShard(string collection, ulong workerId)
+    {
+        Shard[] shards = [.. storm.ActiveShards.Where(shard => shard.Collection == collection)];
+        var damagedIds = shards.SelectMany(shard => storm.State.GetReplicas(shard))
+            .Where(replica => replica.IsOutvoted || !storm.Groups.GetCopy(replica.Shard.Id, replica.WorkerId).IsWhole)
+            .Select(replica => replica.WorkerId)
+            .ToHashSet();
+        return shards.Where(shard => shard.Replicas.Contains(workerId)).Any(shard =>
+            shard.Replicas.Except(damagedIds).Except(storm.Absences.OutSince.Keys)
+                .All(id => id == shard.Move?.SourceId || id == shard.Move?.TargetId));
     }
 
     private string? ExplainShortCopy(Shard shard, CopyState copy)

@@ -14,6 +14,9 @@ internal sealed class StopJudge
     private readonly StormRun storm;
     private readonly Dictionary<string, bool> survivesZoneByCollection;
     private readonly Dictionary<ulong, int> stoppedSeconds = [];
+
+    // The last part of those seconds, in which at most one worker was out. A new voter must not stop a group for long.
+    private readonly Dictionary<ulong, int> stoppedBesideOne = [];
     private readonly Dictionary<ulong, TimeSpan> voterAddedAt = [];
 
     // Why the last removal from each shard was no mistake; null if nothing excuses it.
@@ -37,9 +40,12 @@ internal sealed class StopJudge
             storm.Verdict.StoppedSeconds += isStopped ? 1 : 0;
             var seconds = isStopped && ShouldSurvive(shard) ? stoppedSeconds.GetValueOrDefault(shard.Id) + 1 : 0;
             stoppedSeconds[shard.Id] = seconds;
+            stoppedBesideOne[shard.Id] = seconds > 0 && storm.Absences.OutSince.Count <= 1
+                ? stoppedBesideOne.GetValueOrDefault(shard.Id) + 1
+                : 0;
             if (seconds > LimitSeconds)
             {
-                Judge(shard, TimeSpan.FromSeconds(seconds));
+                Judge(shard, TimeSpan.FromSeconds(stoppedBesideOne[shard.Id]));
             }
         }
     }
@@ -64,6 +70,12 @@ internal sealed class StopJudge
             + $"and these are out: {string.Join(", ", outIds)}";
         if (filledCount < SmallestSafeGroup)
         {
+            // A state from before a split names shards that are gone. The judge of jobs reports that freeze.
+            if (storm.State.Freeze is not null && !excuseOfRemoval.ContainsKey(shard.Id))
+            {
+                return;
+            }
+
             if (excuseOfRemoval.GetValueOrDefault(shard.Id) is { } excuse)
             {
                 storm.Allow(excuse);
@@ -84,7 +96,7 @@ internal sealed class StopJudge
         {
             Fail("a voter was added beside a worker that was known to be out", details);
         }
-        else if (outIds.Length <= 1 && stopped > (2 * storm.Run.Cluster.Scenario.CopyTime) + (4 * StormRun.NoticeTime))
+        else if (stopped > (2 * storm.Run.Cluster.Scenario.CopyTime) + (4 * StormRun.NoticeTime))
         {
             Fail("a new voter stops its group for longer than its copy takes", details);
         }

@@ -21,6 +21,28 @@ internal sealed partial class StormGenerator
         return faults.ToImmutable();
     }
 
+    // A repair needs a lost worker and a spare one, which chance rarely brings together. So a first fault without an
+    // aim becomes that loss, and the others wait for its repair.
+    private ImmutableArray<AimedFault> AimAtRepairIfPossible(ImmutableArray<AimedFault> faults)
+    {
+        if (faults is not [{ Phase: Phase.Any } first, _, ..] || hasLastingFault || Reshapes || !cluster.FullSnapshots)
+        {
+            return faults;
+        }
+
+        features.Add(Feature.EarlyRepairs);
+        steps.AddRange(StartSpares(at: default, count: 1));
+        var loss = first with
+        {
+            Kind = first.Kind == FaultKind.LostDisk ? FaultKind.LostDisk : FaultKind.Crash,
+            Victim = Pick(Victim.Leader, Victim.OtherMember),
+            For = default,
+            Writes = 0,
+        };
+        var phases = ListFivePhases(Phase.RepairStarting);
+        return [loss, .. faults.Skip(1).Select(fault => fault with { Phase = Pick(phases) })];
+    }
+
     private AimedFault DrawFault(AimedFault? previous)
     {
         var kind = DrawKind(previous);

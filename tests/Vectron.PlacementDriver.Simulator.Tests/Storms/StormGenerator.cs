@@ -46,7 +46,6 @@ internal sealed partial class StormGenerator
         DrawJobs();
         var faults = DrawFaults();
         settings["shards_per_collection"] = ShardsPerCollection;
-        settings["down_after_ms"] = (long)DownAfter.TotalMilliseconds;
         var habit = Has(Feature.Scrubber)
             ? Pick(OperatorHabit.RunsScrubber, OperatorHabit.ScrubsAlways)
             : Pick(OperatorHabit.FollowsFindings, OperatorHabit.ComesLate);
@@ -57,6 +56,8 @@ internal sealed partial class StormGenerator
             steps.Add(new() { At = steps.Max(step => step.At) + Seconds(30, 360), Do = StepKind.Scrub });
         }
 
+        faults = AimAtRepairIfPossible(faults);
+        settings["down_after_ms"] = (long)DownAfter.TotalMilliseconds;
         return new Storm
         {
             Cluster = cluster with { Steps = [.. steps.OrderBy(step => step.At)] },

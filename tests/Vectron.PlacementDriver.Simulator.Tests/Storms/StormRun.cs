@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 using Vectron.PlacementDriver.Simulator.Workers;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
 
@@ -76,7 +77,8 @@ internal sealed partial class StormRun
         try
         {
             var scenario = storm.Cluster with { End = end };
-            var report = VirtualScenario.Play(scenario, prepare: each => run = new(storm, each));
+            var level = storm.FeatureLevel ?? FeatureLevels.Newest;
+            var report = VirtualScenario.Play(scenario, featureLevel: level, prepare: each => run = new(storm, each));
             run!.Conclude(report);
         }
         catch (Exception crash) when (run is not null)
@@ -189,6 +191,14 @@ internal sealed partial class StormRun
         if (hasLostData && text.Contains("no member of its group holds them", StringComparison.Ordinal))
         {
             Allow(Excuse.LostToFaults);
+            return;
+        }
+
+        // To the driver, a follower whose heartbeats are lost looks dead.
+        if (Processes.Any(each => State.FindWorker(each.Id) is { IsDown: true }
+            && text.Contains($"lost its replica on worker {each.Id} ", StringComparison.Ordinal)))
+        {
+            Allow(Excuse.ReplacedAfterTimeout);
             return;
         }
 

@@ -90,7 +90,4 @@ internal enum Exemption
 
     /// <summary>A clearly damaged copy needed an operator because it led, whether or not it could hand over.</summary>
     MarkedLeader,
-
-    /// <summary>An earlier move of a damaged shard does not end, and no repair can start beside it.</summary>
-    RepairBlockedByMove,
 }

@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
@@ -127,6 +128,16 @@ internal sealed partial class SimulatedOperator
             return true;
         }
 
+        if (run.AreStepsOver && roundsToWait <= 0 && State.Freeze is null)
+        {
+            repair.GiveUpIfNamed(text);
+        }
+
+        if (MoveByHand().Match(text) is { Success: true } move)
+        {
+            MoveAway(ParseIds(move).Single(), finding.ShardIds);
+        }
+
         if (finding.CheckName == "frozen")
         {
             return LeaveFreeze(finding.Advice);
@@ -223,6 +234,28 @@ internal sealed partial class SimulatedOperator
             // The gateway's keys are random, or the start of a range.
             var unknownKey = shard.Range.End - 1;
             Cluster.Groups.TryWrite(shard.Id, new VectorWrite(unknownKey, IsDeletion: true));
+        }
+    }
+
+    // The advice's earlier steps cannot open a port that the scenario keeps closed.
+    private void MoveAway(ulong workerId, IEnumerable<ulong> shardIds)
+    {
+        if (FindProcessWithDisk(workerId) is not { Worker.IsIsolated: true })
+        {
+            return;
+        }
+
+        foreach (var shardId in shardIds)
+        {
+            var moves = State.Workers.Keys.Select(targetId => new MoveReplica(shardId, workerId, targetId));
+            if (moves.FirstOrDefault(move => run.Driver.Apply(move).IsAccepted) is { } started)
+            {
+                Cluster.Log($"the operator moves shard {shardId} from worker {workerId} to {started.TargetId}");
+            }
+            else if (State.Shards[shardId].Move is null && !State.Workers[workerId].IsDraining)
+            {
+                Apply(new DrainWorker(workerId), $"worker drain {workerId}");
+            }
         }
     }
 
@@ -327,6 +360,9 @@ internal sealed partial class SimulatedOperator
 
     [GeneratedRegex(@"worker confirm (?<id>\d+)|empty shards of workers? (?<id>\d+)(?:(?:, | and )(?<id>\d+))*")]
     private static partial Regex Confirm();
+
+    [GeneratedRegex(@"moves start \d+ --from (?<id>\d+)")]
+    private static partial Regex MoveByHand();
 
     [GeneratedRegex("add (a worker|workers)|start (one |a )?(more )?workers?")]
     private static partial Regex AddWorker();

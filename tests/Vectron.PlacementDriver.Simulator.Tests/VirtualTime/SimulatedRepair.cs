@@ -14,10 +14,6 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 /// </summary>
 internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScrubber scrubber)
 {
-    // Far longer than a move takes that can end.
-    private static readonly TimeSpan PatienceWithMove = TimeSpan.FromMinutes(20);
-
-    private readonly Dictionary<ulong, TimeSpan> blockedSince = [];
     private int reloadCount;
 
     /// <summary>Follows the advice of a scrub.</summary>
@@ -36,6 +32,27 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
             if (!TryFollowRefusal(shards.Key, advice) && Says(advice, "'vectron-pd repair"))
             {
                 Repair(shards.Key);
+            }
+        }
+    }
+
+    /// <summary>Runs the <c>repair --shard --worker --accept-loss</c> that a finding names, if the source allows it.</summary>
+    public void GiveUpIfNamed(string advice)
+    {
+        foreach (Match match in AcceptLoss().Matches(advice))
+        {
+            var workerId = SimulatedOperator.ParseIds(match).Single();
+            if (!MustLeave(workerId))
+            {
+                continue;
+            }
+
+            var shards = List(SimulatedOperator.ParseIds(match, "shard"));
+            var report = scrubber.Scrub(shards);
+            if (List(shards.Select(shard => shard.ShardId)) is [var shard] && Plan(shard, report, workerId) is { } plan)
+            {
+                run.Cluster.Log($"the operator runs 'repair --accept-loss': {plan.Describe()}");
+                Answer(shard, plan);
             }
         }
     }
@@ -100,30 +117,14 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
     }
 
     private static PlannedRepair? Plan(ShardCopies shard, ScrubOutcome report, ulong? workerId) =>
-        RepairPlan.Create([shard], report, listed: [shard], workerId).Repairs.SingleOrDefault();
-
-    private bool IsBlockedByLastingMove(PlannedRepair repair)
-    {
-        if (!Says(repair.Refusal ?? "", "one move at a time"))
-        {
-            return false;
-        }
-
-        var now = run.Cluster.Timeline.Elapsed;
-        blockedSince.TryAdd(repair.ShardId, now);
-        return now - blockedSince[repair.ShardId] >= PatienceWithMove;
-    }
+        RepairPlan.Create([shard], report, listed: [shard], new RepairOrder(workerId, AcceptsLoss: true))
+            .Repairs.SingleOrDefault();
 
     private void Answer(ShardCopies shard, PlannedRepair repair)
     {
-        if (IsBlockedByLastingMove(repair))
-        {
-            run.Exemptions.Add(Exemption.RepairBlockedByMove);
-            Reload(shard.Collection);
-            return;
-        }
-
-        if (repair.Request is not { } request)
+        // An operator only gives a copy up without a repair if that frees a move.
+        var isOnlyGivenUp = repair.Request is { OnlyAcceptLoss: true };
+        if (repair.Request is not { } request || (isOnlyGivenUp && !MustLeave(request.WorkerId)))
         {
             TryFollowRefusal(shard.Collection, repair.Refusal ?? "");
             return;
@@ -146,6 +147,9 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
             run.Fail($"'repair' does not warn of a loss: {repair.Describe()} {truth.Describe(shard, lostKeys[0])}");
         }
     }
+
+    private bool MustLeave(ulong workerId) =>
+        run.Driver.Current.FindWorker(workerId) is { IsDown: true } or { IsDraining: true };
 
     // Returns whether the text asks for a worker or a new collection.
     private bool TryFollowRefusal(string collection, string text)
@@ -182,6 +186,9 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
 
     private ImmutableArray<ShardCopies> List(IEnumerable<ulong> shardIds) =>
         scrubber.List(new DescribeCopiesRequest { Listed = new() { ShardIds = { shardIds.Distinct() } } }).Shards;
+
+    [GeneratedRegex(@"repair --shard (?<shard>\d+) --worker (?<id>\d+) --accept-loss")]
+    private static partial Regex AcceptLoss();
 
     [GeneratedRegex(@"^Worker (?<id>\d+) still has a copy that an earlier scrub")]
     private static partial Regex StillMarked();

@@ -68,6 +68,9 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     /// <summary>The losses for which a scrub has read both the wrong copy and a right one.</summary>
     public HashSet<Loss> SeenLosses { get; } = [];
 
+    /// <summary>The copies that a scrub has seen to be wrong beside a right majority.</summary>
+    public HashSet<(ulong ShardId, ulong WorkerId)> OutvotedCopies { get; } = [];
+
     /// <summary>The situations that the run has reached, of those that a series must cover.</summary>
     public HashSet<string> Reached { get; } = [];
 

@@ -28,6 +28,11 @@ internal sealed class WrongCopyCheck(VirtualScenario run, ShardCopies shard)
         {
             ulong[] seenKeys = [.. truth.FindWrongKeys(workerId).Where(key => FindRightCopies(key).Length > 0)];
             run.SeenLosses.UnionWith(seenKeys.Select(key => truth.GetLoss(workerId, key)));
+            if (seenKeys.Any(HasRightMajority))
+            {
+                run.OutvotedCopies.Add((shard.ShardId, workerId));
+            }
+
             if (!state.GetReplica(state.Shards[shard.ShardId], workerId).IsMarked)
             {
                 CheckUnmarked(workerId, seenKeys.Where(HasRightMajority));

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Copies;
+using Vectron.PlacementDriver.Planning.Routes;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Repairs;
@@ -37,6 +38,36 @@ public sealed class CountComparisonTests
         MovePlanner.PlanUrgentMoves(cluster.Current).Should().BeEmpty();
         Repair(workerId: 1).Message.Should().NotBeEmpty();
         Repair(workerId: 3).Message.Should().BeEmpty();
+    }
+
+    [Theory]
+    [InlineData(400, false)]
+    [InlineData(800, true)]
+    public void CopyThatDiffersFromAMajority_LeavesTheRoute_AndIsDisputedOnlyIfItHasMore(int count, bool isDisputed)
+    {
+        for (var round = 0; round < 3; round++)
+        {
+            Compare((9, count), (9, 600), (9, 600));
+        }
+
+        var replicas = cluster.Current.GetReplicas(cluster.Shard(1));
+        replicas.Where(CopyDamage.IsDamaged).Select(replica => replica.WorkerId).Should().Equal(1);
+        replicas.Where(CopyDamage.IsDisputed).Should().HaveCount(isDisputed ? 1 : 0);
+        ShardRouter.GetRoute(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id).Should().Equal(2, 3);
+
+        Compare((10, 601), (10, 601), (10, 601));
+        cluster.Shard(1).CountDifference.Should().BeNull();
+    }
+
+    [Fact]
+    public void ThreeDifferentCounts_OutvoteNobody()
+    {
+        for (var round = 0; round < 3; round++)
+        {
+            Compare((9, 400), (9, 500), (9, 600));
+        }
+
+        cluster.Shard(1).CountDifference!.Outliers.Should().BeNull();
     }
 
     [Theory]

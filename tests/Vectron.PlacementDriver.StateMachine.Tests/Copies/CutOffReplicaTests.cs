@@ -45,6 +45,27 @@ public sealed class CutOffReplicaTests
     }
 
     [Theory]
+    [InlineData(Level14.CertainGaps, 301, 301, Gap)]
+    [InlineData(Level14.CertainGaps, 250, 301, Gap)]
+    [InlineData(Level14.CertainGaps, 250, 300, Doubt)]
+    [InlineData(Level14.CertainGaps - 1, 400, 400, Doubt)]
+    public void BesideOneCompleteCopy_OnlyALagThatNoShortLogHoldsGivesAGap(
+        int level, ulong indexDuringCut, ulong indexAtReturn, CopyReason expected)
+    {
+        fixture = new(featureLevel: level);
+        Cluster.SetReasons(1, Gap, 1);
+        Cluster.Apply(CreateHeartbeat());
+        LetOthersWrite(indexDuringCut);
+        Cluster.Apply(CreateHeartbeat());
+
+        Cluster.UnixMs += 5_000;
+        Cluster.Apply(CreateHeartbeat(indexAtReturn, leader: 2));
+
+        Reason.Should().Be(expected);
+    }
+
+    [Theory]
+    [InlineData(Level14.CertainGaps, Doubt, new ulong[] { 3 })]
     [InlineData(Level13.MajorityGaps, Doubt, new ulong[] { 3 })]
     [InlineData(Level13.MajorityGaps - 1, Gap, new ulong[] { 1, 2, 3 })]
     public void OnlyCompleteCopy_KeepsTheRouteFromLateOnes(int level, CopyReason expected, ulong[] routedIds)

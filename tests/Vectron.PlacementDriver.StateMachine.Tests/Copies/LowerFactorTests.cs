@@ -132,7 +132,9 @@ public sealed class LowerFactorTests
         SetFactor(1);
         ulong[] otherIds = [.. fixture.Shard.Replicas.Remove(wholeId)];
 
-        fixture.Scrub([.. otherIds.Select(id => new CopyFinding(id, verdict, 99))], [.. otherIds.Select(id => new CopyDifference(id, wholeId))]);
+        fixture.Scrub(
+            [.. otherIds.Select(id => new CopyFinding(id, verdict, 99) { OnlyLacks = true })],
+            [.. otherIds.Select(id => new CopyDifference(id, wholeId))]);
 
         RunMoves().Should().Equal(wholeId);
     }
@@ -241,7 +243,7 @@ public sealed class LowerFactorTests
         SetFactor(1);
         RunMoves().Should().HaveCount(3);
 
-        fixture.Scrub([new(2, CopyVerdict.Lacking, 40)], [new(2, 1), new(2, 3)]);
+        fixture.Scrub([new(2, CopyVerdict.Lacking, 40) { OnlyLacks = true }], [new(2, 1), new(2, 3)]);
 
         RunMoves().Should().ContainSingle().And.NotContain(2);
     }

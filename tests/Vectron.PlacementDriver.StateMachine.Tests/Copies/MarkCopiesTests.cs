@@ -148,7 +148,7 @@ public sealed class MarkCopiesTests
         MoveScenario.SendHeartbeat(cluster, 2, epoch: 2, index: 10);
 
         cluster.Shard(1).Replicas.Should().Equal(1, 2, 3, 4);
-        MoveProgress.DescribeWait(cluster.Current, cluster.Shard(1)).Should().Contain("worker 4 is missing vectors");
+        MoveProgress.DescribeWait(cluster.Current, cluster.Shard(1)).Should().Contain("on worker 4 differs");
     }
 
     [Fact]

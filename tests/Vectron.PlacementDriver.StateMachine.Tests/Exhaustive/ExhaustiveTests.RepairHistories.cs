@@ -52,7 +52,7 @@ public sealed partial class ExhaustiveTests
     }
 
     [Fact]
-    public void Outage_AfterWhichADisputedCopyIsStillDown_KeepsItForTheGracePeriod()
+    public void Outage_AfterWhichADisputedCopyIsStillDown_KeepsIt()
     {
         var world = StartWithJoinedTarget();
         Play(world, RepairEvents.ScrubAll);
@@ -67,9 +67,8 @@ public sealed partial class ExhaustiveTests
         }
 
         world.State.Workers[2].IsDown.Should().BeTrue();
-        world.Shard.Replicas.Should().Contain(2);
         Explorer.RunUntilRest(world);
-        world.Shard.Replicas.Should().Equal(1, 3, 4);
+        world.Shard.Replicas.Should().Contain(2);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed partial class UsersTextTemplateTests
     }
 
     [Fact]
-    public void EveryTemplate_PutsOnlyAWorkersIdIntoACommandUnquoted()
+    public void EveryTemplate_PutsOnlyIdsIntoACommandUnquoted()
     {
         var commands = Enum.GetValues<MessageCode>()
             .SelectMany(code => new[] { EnglishMessages.Table, ForecastMessages.Table }
@@ -37,8 +37,8 @@ public sealed partial class UsersTextTemplateTests
             .SelectMany(template => CommandWithArgument().Matches(template))
             .Select(match => match.Value);
 
-        commands.Should().AllSatisfy(
-            command => command.Should().MatchRegex(@"^'vectron-pd worker [a-z-]+ \{\d\}( --[a-z-]+)?'$"));
+        commands.Should().AllSatisfy(command => command.Should().MatchRegex(
+            @"^'vectron-pd (worker [a-z-]+|repair --shard \{\d\} --worker) \{\d\}( --[a-z-]+)?'$"));
     }
 
     [Fact]

@@ -183,9 +183,10 @@ public sealed class LeaderIndexRuleTests
 
     [Theory]
     [InlineData(FeatureLevels.Newest, 5_000, MovePhase.Starting)]
-    [InlineData(FeatureLevels.Newest, 10_000, MovePhase.Adding)]
+    [InlineData(FeatureLevels.Newest, 10_000, MovePhase.Starting)]
+    [InlineData(Level14.AbsentSources - 1, 10_000, MovePhase.Adding)]
     [InlineData(Level11.OpeningSources - 1, 5_000, MovePhase.Adding)]
-    public void StartingMove_WhoseSourceNamesNoLeader_WaitsUntilItSeemsCutOff(int level, int outsideMs, MovePhase phase)
+    public void StartingMove_WhoseSourceNamesNoLeader_AddsNoVoter(int level, int outsideMs, MovePhase phase)
     {
         var fixture = new IdleShardFixture(featureLevel: level);
         fixture.Drain();

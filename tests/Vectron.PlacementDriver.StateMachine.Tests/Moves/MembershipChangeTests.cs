@@ -31,9 +31,9 @@ public sealed class MembershipChangeTests
     }
 
     [Theory]
-    [InlineData(3, MovePhase.Starting)]
-    [InlineData(1, MovePhase.Adding)]
-    public void Add_WaitsForAMemberThatNamesNoLeaderUnlessItIsACutOffSource(ulong workerId, MovePhase expected)
+    [InlineData(3)]
+    [InlineData(1)]
+    public void Add_WaitsForAMemberThatNamesNoLeader_AlsoIfItIsTheSource(ulong workerId)
     {
         cluster = CreateInStartingPhase();
         Report(workerId, leader: 0);
@@ -43,7 +43,7 @@ public sealed class MembershipChangeTests
         Report(4, leader: 0);
         Report(2);
 
-        Phase.Should().Be(expected);
+        Phase.Should().Be(MovePhase.Starting);
     }
 
     [Fact]

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 namespace Vectron.PlacementDriver.StateMachine.Tests.Moves;
@@ -89,7 +90,7 @@ public sealed class UnwantedTargetTests
     {
         if (hasOtherWorker)
         {
-            AddWorker(5);
+            AddWorker(5, zone: "other");
         }
 
         MoveUntil(MovePhase.CatchingUp);
@@ -101,6 +102,23 @@ public sealed class UnwantedTargetTests
         workers.RunFor(70_000);
 
         Shard.IsHost(TargetId).Should().Be(!isGivenUp);
+        Shard.FindNode(TargetId)!.Value.FailedUnixMs.Should().Be(0, "a reboot starts no cooldown");
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("other", false)]
+    public void SilentTarget_IsAwaited_IfTheOtherWorkerIsAWorsePlace_OrTheTargetCannotReturn(string zone, bool canReturn)
+    {
+        AddWorker(5, zone);
+        cluster.Register(4, "new", canReturn ? MoveTestCluster.Rejoin : [WorkerCapability.FullSnapshots]);
+        cluster.SendHeartbeat(TargetId);
+        MoveUntil(MovePhase.CatchingUp);
+        workers.DeadWorkers.Add(TargetId);
+
+        workers.RunFor(300_000);
+
+        Shard.Move!.TargetId.Should().Be(TargetId);
     }
 
     [Fact]
@@ -113,10 +131,11 @@ public sealed class UnwantedTargetTests
     }
 
     [Theory]
+    [InlineData(Level14.PatientDrains, false, false)]
     [InlineData(Level13.SilentDrains, false, true)]
     [InlineData(Level13.SilentDrains, true, false)]
     [InlineData(Level13.SilentDrains - 1, false, false)]
-    public void SilentDrainingWorker_IsDownAfterAMinute_OutsideMaintenance(int level, bool isInMaintenance, bool isDown)
+    public void SilentDrainingWorker_IsDownAfterAMinute_OnlyAtLevel13(int level, bool isInMaintenance, bool isDown)
     {
         cluster.Machine.Restore(cluster.Current with { FeatureLevel = level });
         cluster.Apply(new PauseScheduling(SchedulingKind.Drain, ""));
@@ -131,8 +150,8 @@ public sealed class UnwantedTargetTests
         cluster.Worker(sourceId).IsDown.Should().Be(isDown);
     }
 
-    private void AddWorker(int number) =>
-        cluster.SendHeartbeat(cluster.Register(number, number == 4 ? "new" : "", MoveTestCluster.Rejoin).Id);
+    private void AddWorker(int number, string zone = "new") =>
+        cluster.SendHeartbeat(cluster.Register(number, zone, MoveTestCluster.Rejoin).Id);
 
     private void MoveUntil(MovePhase phase)
     {

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Serialization;
@@ -60,13 +61,16 @@ public sealed class StoredPropertyTests
             Split = new(Shards: 2, Parts: 2, Origins: [9], SkipsBackup: true),
             SplitFailure = MessageCode.SplitCancelled.With(),
         };
+        var counts = new CountDifference(1, 4, 2, 5) { Outliers = [new(1, HasMore: false)] };
+        var shard = state.Shards[9] with { Bootstrapped = false, Repair = new(1), CountDifference = counts };
         var outage = new CollectionOutage("docs", SinceUnixMs: 12, ReadsFail: true, WorkerIds: [1, 2]);
         var outageEntry = state.History.Entries[0] with { Subject = HistorySubject.Outage, Outages = [outage] };
         return state with
         {
             FeatureLevel = FeatureLevels.Newest,
             Collections = state.Collections.SetItem("docs", collection),
-            Shards = state.Shards.SetItem(9, state.Shards[9] with { Bootstrapped = false, Repair = new(1) }),
+            Shards = state.Shards.SetItem(9, shard),
+            OutvotedCopies = state.OutvotedCopies.Update(state.Shards[9], shard),
             NeverLedShards = [9],
             DamagedShards = [9],
             ReservedWorkerIds = [40],

@@ -34,7 +34,7 @@ public sealed class ExtraReplicaTests
         group.Run(seconds: 300);
         group.Members.Should().HaveCount(4);
 
-        group.Scrub([1], new CopyFinding(1, CopyVerdict.Lacking, 0));
+        group.Scrub([1], new CopyFinding(1, CopyVerdict.Lacking, 0) { OnlyLacks = true });
         group.Run(seconds: 300);
 
         group.Members.Should().Equal(2UL, 3UL, 4UL);

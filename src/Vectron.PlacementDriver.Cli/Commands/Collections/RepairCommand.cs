@@ -16,7 +16,7 @@ internal static class RepairCommand
         new Command("repair", "Scrubs a collection, and replaces its damaged copies without downtime")
         {
             RepairScope.CollectionArgument, RepairScope.AllOption, RepairScope.ShardOption, RepairScope.WorkerOption,
-            ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption,
+            RepairScope.AcceptLossOption, ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption,
             ChangeCommand.DryRun, Confirmation.Yes, ChangeWaiter.WaitOption, ChangeWaiter.TimeoutOption,
         }.WithAction(RunAsync);
 
@@ -74,7 +74,7 @@ internal static class RepairCommand
     // An accepted repair may not start, for example during a pause.
     private static async Task<string?> ReadFirstOutlookAsync(Session session, RepairPlan plan, CancellationToken token)
     {
-        var firstIds = plan.Requested.Take(1).Select(repair => repair.ShardId);
+        var firstIds = plan.Requested.Where(repair => repair.Refusal is null).Take(1).Select(repair => repair.ShardId);
         var shards = await CopyListing.ReadListedAsync(session.Admin, firstIds, token);
         return shards is [{ RepairOutlook: not "" and var outlook }] ? outlook : null;
     }
@@ -95,7 +95,7 @@ internal static class RepairCommand
 
     private static string Summarize(int repairingCount, int skippedCount)
     {
-        if (repairingCount == 0)
+        if (repairingCount <= 0)
         {
             return "nothing is repaired";
         }

@@ -32,6 +32,12 @@ internal sealed record RepairScope(string? Collection, ulong? ShardId, ulong? Wo
     public static Option<string?> WorkerOption { get; } = WorkerReference.CreateOption<string?>(
         "--worker", "Give up only this worker's damaged copies, also where the vote does not decide");
 
+    public static Option<bool> AcceptLossOption { get; } = new("--accept-loss")
+    {
+        Description = "Also give up copies that may hold writes which the others have lost. With --worker, that "
+            + "counts even if no repair is possible, so that a drain or a replacement can go on",
+    };
+
     /// <summary>Reads the scope from the command line.</summary>
     /// <exception cref="UsageException">It names nothing, or too much.</exception>
     public static RepairScope Read(Session session)
@@ -60,6 +66,7 @@ internal sealed record RepairScope(string? Collection, ulong? ShardId, ulong? Wo
         Session session, ScrubOptions options, CancellationToken cancellationToken)
     {
         var scrubber = new Scrubber(session.Client, options, TimeProvider.System);
+        var order = new RepairOrder(WorkerId, session.Get(AcceptLossOption));
         var repairs = new List<PlannedRepair>();
         var shardCount = 0;
         await foreach (var listed in ListAsync(session, cancellationToken))
@@ -77,7 +84,7 @@ internal sealed record RepairScope(string? Collection, ulong? ShardId, ulong? Wo
                 CommandOutput.WriteError($"warning: the driver could not record all of this scrub: {failure}");
             }
 
-            var plan = await RepairPlan.CreateAsync(session.Admin, shards, scrub, WorkerId, cancellationToken);
+            var plan = await RepairPlan.CreateAsync(session.Admin, shards, scrub, order, cancellationToken);
             repairs.AddRange(plan.Repairs);
             shardCount += scrub.Shards;
         }

@@ -71,7 +71,7 @@ internal sealed class DiskChecker : WorkerChecker
         }
 
         // Large replicas are preferred, so that fewer have to move. Their sizes are calculated from vector counts.
-        var preferredFirst = WorkerCopies.GetShards(planning.Snapshot, worker)
+        var preferredFirst = WithoutSmallest(planning.Snapshot, [.. WorkerCopies.GetShards(planning.Snapshot, worker)])
             .OrderByDescending(shard => SpareWorkerDecider.HasSpareAfterMove(planning.Context, shard))
             .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
             .ThenByDescending(shard => IsFollower(worker, shard));
@@ -118,45 +118,48 @@ internal sealed class DiskChecker : WorkerChecker
                 + "drops, restart it with a build that deletes them; the driver then tries again");
     }
 
+    // A worker ignores an empty list, and so never frees its last shard. That must not be a large one.
+    private static IEnumerable<Shard> WithoutSmallest(PlacementSnapshot snapshot, Shard[] shards)
+    {
+        var sizes = Array.ConvertAll(shards, shard => ReplicaSize.GetReportedBytes(snapshot, shard));
+        var smallest = sizes.Distinct().Skip(1).Any() ? shards[Array.IndexOf(sizes, sizes.Min())] : null;
+        return shards.Where(shard => shard.Id != smallest?.Id);
+    }
+
     private static bool IsFollower(Worker worker, Shard shard) => shard.LeaderId != worker.Id;
 
     private static IEnumerable<Shard> TakeUntilDiskHasRoom(
         MovePlanning planning, Worker worker, IEnumerable<Shard> shards)
     {
-        var stuckCount = CountStuckMovesFrom(planning.Snapshot, worker);
+        var snapshot = planning.Snapshot;
+        var disks = planning.Context.InFlight.Disks;
+
+        // The reported usage may still include recently removed replicas.
+        var leaving = worker.MovingShards.Select(id => snapshot.Shards[id])
+            .Where(shard => shard.Move?.SourceId == worker.Id && !IsStuck(snapshot, shard))
+            .Concat(planning.Health.GetRecentlyRemovedShards(worker.Id));
+        var expected = worker.Load.DiskMilliPercent - leaving.Sum(shard => disks.GetMilliPercent(worker, shard));
         foreach (var shard in shards)
         {
-            if (!WillStayAboveHighWaterMark(planning, worker, stuckCount))
+            expected -= IsPlannedToLeave(shard) ? disks.GetMilliPercent(worker, shard) : 0;
+            if (expected < snapshot.Settings.DiskHighWaterMilliPercent)
             {
                 yield break;
             }
 
-            // The caller now plans this shard's move, which lowers the expected disk usage.
-            yield return shard;
+            if (!planning.IsPlanned(shard))
+            {
+                // The caller now plans this shard's move, if it can.
+                yield return shard;
+                expected -= IsPlannedToLeave(shard) ? disks.GetMilliPercent(worker, shard) : 0;
+            }
         }
+
+        bool IsPlannedToLeave(Shard shard) =>
+            planning.IsPlanned(shard) && planning.Moves.FindLast(move => move.ShardId == shard.Id)!.SourceId == worker.Id;
     }
 
-    // These moves free no space until their shards have a majority again, which may never happen.
-    private static int CountStuckMovesFrom(PlacementSnapshot snapshot, Worker worker)
-    {
-        return snapshot.MovingShards.Select(id => snapshot.Shards[id]).Count(shard =>
-            shard.Move is { } move
-            && move.SourceId == worker.Id
-            && shard.IsHost(worker.Id)
-            && StalledMoves.IsStalled(snapshot, move)
-            && !ShardTally.Of(snapshot, shard).HasLiveMajority);
-    }
-
-    // Workers report no disk usage per replica, so each replica is assumed to free an equal share of the disk.
-    private static bool WillStayAboveHighWaterMark(MovePlanning planning, Worker worker, int stuckCount)
-    {
-        long futureCount = planning.Context.InFlight.GetProjectedReplicaCount(worker) + stuckCount;
-
-        // The reported usage may still include recently removed replicas.
-        long measuredCount = worker.Shards.Count + planning.Health.CountRecentlyRemovedReplicas(worker.Id);
-        var highWaterMark = planning.Snapshot.Settings.DiskHighWaterMilliPercent;
-
-        // Tests usage * (futureCount / measuredCount) >= highWaterMark, without dividing.
-        return worker.Load.DiskMilliPercent * futureCount >= highWaterMark * measuredCount;
-    }
+    // Such a move frees no space until its shard has a majority again, which may never happen.
+    private static bool IsStuck(PlacementSnapshot snapshot, Shard shard) =>
+        StalledMoves.IsStalled(snapshot, shard.Move!) && !ShardTally.Of(snapshot, shard).HasLiveMajority;
 }

@@ -144,11 +144,8 @@ internal sealed class OperationsService(
             return new CancelMoveResponse();
         }
 
-        var canReturn = committed.Snapshot.FindShard(request.ShardId)?.HasOwnNodeId(joinedWorkerId) == true;
-        var effect = canReturn
-            ? "Its new copy will be deleted"
-            : "Once removed, it can never hold that shard again without the capability 'rejoin' (change 16)";
-        var warning = $"Worker {joinedWorkerId} has already joined shard {request.ShardId}. {effect}";
+        var fate = RollBackOutlook.Describe(committed.Snapshot, request.ShardId, joinedWorkerId);
+        var warning = $"Worker {joinedWorkerId} has already joined shard {request.ShardId}. {fate}";
         return new CancelMoveResponse { Warning = warning };
     }
 

@@ -146,6 +146,7 @@ internal sealed class WorkerService(StateReader reader, CommandProposer proposer
             new StateMachine.Repairs.CopyToRepair(copy.ShardId, copy.WorkerId, copy.Epoch, copy.AcceptLoss)
             {
                 AtRiskPerMille = copy.AtRiskPerMille == 0 ? null : copy.AtRiskPerMille,
+                OnlyAcceptsLoss = copy.OnlyAcceptLoss ? true : null,
             });
         var command = new RequestValidator().EnsureValid(new StateMachine.Repairs.RequestRepairs([.. copies]));
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);

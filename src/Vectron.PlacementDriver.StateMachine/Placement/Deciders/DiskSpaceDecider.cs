@@ -10,11 +10,15 @@ namespace Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 /// <remarks>
 /// A replica's size on disk is not known exactly, so <see cref="ReplicaSize"/> offers two values. The <em>reported</em>
 /// size counts only the vectors. It is a lower bound, so it can reject a move. The <em>estimated</em> size comes from
-/// the disk usage of the shard's workers. It may be too high, so it can only make a move wait.
+/// the disk usage of the shard's workers. Other files can raise it, so it only makes a move wait, unless the
+/// part of it that vectors can explain would overflow the disk.
 /// </remarks>
 internal sealed partial class DiskSpaceDecider : IDecider
 {
     private const int BalancingMarginMilliPercent = 5_000;
+
+    // On a real worker, a vector takes up to about four times its own bytes.
+    private const int MaxPlausibleOverhead = 4;
     private const int WholeDiskMilliPercent = 100_000;
 
     /// <inheritdoc/>
@@ -39,6 +43,11 @@ internal sealed partial class DiskSpaceDecider : IDecider
         }
 
         if (kind == MoveKind.Rebalance && IsTooFullToBalance(context, request.Worker))
+        {
+            return Verdict.No;
+        }
+
+        if (WouldOverflow(context, request.Worker, request.Shard!))
         {
             return Verdict.No;
         }
@@ -85,6 +94,21 @@ internal sealed partial class DiskSpaceDecider : IDecider
         return Math.Max(highWaterMark - BalancingMarginMilliPercent, highWaterMark / 2);
     }
 
+    // A full disk ends a worker, so this holds even for a move that has no other to wait for.
+    private static bool WouldOverflow(PlacementContext context, Worker worker, Shard shard)
+    {
+        if (context.State.FeatureLevel < Level14.DiskEstimates)
+        {
+            return false;
+        }
+
+        // The estimate is the slower test.
+        return Overflows(MaxPlausibleOverhead * GetReportedBytes(context, worker, shard))
+            && Overflows(context.InFlight.Disks.GetSize(shard).EstimatedBytes);
+
+        bool Overflows(long bytes) => GetMilliPercentAfterAdding(worker, bytes) >= WholeDiskMilliPercent;
+    }
+
     private static Verdict EvaluateMoveThatCanWait(PlacementContext context, Worker worker, Shard shard, int limit)
     {
         var reportedBytes = GetReportedBytes(context, worker, shard);
@@ -101,7 +125,7 @@ internal sealed partial class DiskSpaceDecider : IDecider
         }
 
         // If the estimated sizes do not fit together, wait. The disk usage will show what the earlier moves took.
-        var totalSize = incoming.Add(ReplicaSize.Of(context.State, shard));
+        var totalSize = incoming.Add(context.InFlight.Disks.GetSize(shard));
         var estimateFits = GetMilliPercentAfterAdding(worker, totalSize.EstimatedBytes) < limit;
         return estimateFits ? Verdict.Yes : Verdict.Throttle;
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Workers.Liveness;
@@ -51,6 +52,7 @@ public sealed record MarkWorkersSuspect(ImmutableArray<SilentWorker> Workers) : 
             if (draft.FindWorker(workerId) is { } worker && WouldMark(worker, seenByProposerUnixMs))
             {
                 draft.Put(worker with { Suspected = true });
+                PreferLeaders.WithdrawAllFor(draft, worker);
             }
         }
 

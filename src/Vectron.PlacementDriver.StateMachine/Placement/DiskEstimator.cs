@@ -1,0 +1,79 @@
+using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.State;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
+using Vectron.PlacementDriver.StateMachine.Workers;
+
+namespace Vectron.PlacementDriver.StateMachine.Placement;
+
+/// <summary>Estimates the disk that a copy takes, from what the shard's workers use. Not thread-safe.</summary>
+/// <remarks>
+/// A worker's used disk is divided among its replicas by the bytes of their vectors, or equally without counts. Other
+/// files on that disk raise the result, so the lowest one among the shard's workers counts.
+/// </remarks>
+internal sealed class DiskEstimator(IPlacementState state)
+{
+    private const int WholeDiskMilliPercent = 100_000;
+
+    // Each sum reads all shards of its worker.
+    private readonly SortedDictionary<ulong, long> vectorBytesByWorkerId = [];
+
+    /// <summary>The size of one replica of a shard.</summary>
+    public ReplicaSize GetSize(Shard shard)
+    {
+        var reportedBytes = ReplicaSize.GetReportedBytes(state, shard);
+        var usedBytes = FindUsedByVectors(shard)
+            ?? GetWorkers(shard).Min(worker => NullIfZero(GetUsedBytes(worker) / worker.Shards.Count));
+        return new ReplicaSize(reportedBytes, Math.Clamp(usedBytes ?? 0, min: reportedBytes, max: LoadMap.MaxBytes));
+    }
+
+    /// <summary>The part of a worker's disk that its replica of a shard takes, in thousandths of a percent.</summary>
+    public long GetMilliPercent(Worker worker, Shard shard)
+    {
+        if (worker.Resources.DiskBytes <= 0 || FindUsedByVectors(shard) is not { } bytes)
+        {
+            return worker.Load.DiskMilliPercent / Math.Max(worker.Shards.Count, 1);
+        }
+
+        var milliPercent = (Int128)bytes * WholeDiskMilliPercent / worker.Resources.DiskBytes;
+        return (long)Int128.Min(milliPercent, worker.Load.DiskMilliPercent);
+    }
+
+    private static long GetUsedBytes(Worker worker) =>
+        (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / WholeDiskMilliPercent);
+
+    private static long? NullIfZero(long bytes) => bytes > 0 ? bytes : null;
+
+    private IEnumerable<Worker> GetWorkers(Shard shard) =>
+        shard.Replicas.Select(state.FindWorker).OfType<Worker>().Where(worker => !worker.Shards.IsEmpty);
+
+    // Null if no worker of the shard reports both its counts and its disk.
+    private long? FindUsedByVectors(Shard shard)
+    {
+        if (state.FeatureLevel < Level14.DiskEstimates)
+        {
+            return null;
+        }
+
+        var bytes = (Int128)ReplicaSize.GetReportedBytes(state, shard);
+        return GetWorkers(shard)
+            .Where(worker => worker.CountVectors(shard.Id) is not null && GetUsedBytes(worker) > 0)
+            .Where(worker => GetVectorBytes(worker) > 0)
+            .Min(worker => (long?)Int128.Min(bytes * GetUsedBytes(worker) / GetVectorBytes(worker), LoadMap.MaxBytes));
+    }
+
+    private long GetVectorBytes(Worker worker)
+    {
+        if (vectorBytesByWorkerId.TryGetValue(worker.Id, out var bytes))
+        {
+            return bytes;
+        }
+
+        foreach (var load in worker.ShardLoads)
+        {
+            var added = state.FindShard(load.ShardId) is { } shard ? LoadMap.GetBytes(shard, load.Vectors) : 0;
+            bytes = (long)Int128.Min((Int128)bytes + added, long.MaxValue);
+        }
+
+        return vectorBytesByWorkerId[worker.Id] = bytes;
+    }
+}
