@@ -83,6 +83,12 @@ public sealed class CountComparison
         }
 
         var rounds = unequalRounds[shard.Id] = unequalRounds.GetValueOrDefault(shard.Id) + 1;
-        return rounds < RoundsForFinding ? null : new(shard.Id, shard.Epoch) { Difference = news };
+        if (rounds < RoundsForFinding)
+        {
+            return null;
+        }
+
+        unequalRounds.Remove(shard.Id);
+        return new(shard.Id, shard.Epoch) { Difference = news };
     }
 }

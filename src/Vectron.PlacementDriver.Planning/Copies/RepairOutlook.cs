@@ -98,6 +98,12 @@ public sealed class RepairOutlook
             return null;
         }
 
+        // A dead copy that is given up is replaced like any other.
+        if (damaged.IsDead && !RepairConsent.IsRequested(shard) && RepairConsent.AcceptsLoss(shard, damaged.WorkerId))
+        {
+            return null;
+        }
+
         if (RemainingCopies.FindLastingObstacle(damaged) is { } obstacle)
         {
             return new(obstacle, IsMetByRequest: false);

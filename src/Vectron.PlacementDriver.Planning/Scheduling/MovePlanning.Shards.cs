@@ -22,13 +22,14 @@ internal sealed partial class MovePlanning
 
     /// <summary>
     /// Whether automatic balancing may make a move. It must not move a replica that an operator placed, or a shard with
-    /// a stranded replica. Nor may it use the shard's last spare worker if that worker has just joined, because a
-    /// coming drain may need it as its target.
+    /// a stranded replica, or undo a recent repair. Nor may it use the shard's last spare worker if that worker has
+    /// just joined, because a coming drain may need it as its target.
     /// </summary>
     public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
         !WasPlacedByHand(shard, sourceId)
         && (shard.Outsiders is null || !Snapshot.GetReplicas(shard).Any(static replica => replica.IsStranded))
         && !IsKeptByPlanAlone(shard, sourceId)
+        && !HasJustLostDamagedCopy(shard, target)
         && !NewWorkerWait.DelaysMove(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
 
     // Until all nodes are upgraded, the removal table must decide as the older ones do, and lets a disputed copy go.

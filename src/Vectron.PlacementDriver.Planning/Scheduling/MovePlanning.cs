@@ -144,12 +144,10 @@ internal sealed partial class MovePlanning
 
     /// <summary>
     /// Decides whether a worker may get a replica of the shard. The worker must already be eligible, because only
-    /// <see cref="DeciderChain.ShardDeciders"/> are asked. For a day, balancing does not undo a repair.
+    /// <see cref="DeciderChain.ShardDeciders"/> are asked.
     /// </summary>
     public Verdict Evaluate(Worker worker, Shard shard, MoveKind kind, ulong sourceId) =>
-        kind == MoveKind.Rebalance && HasJustLostDamagedCopy(shard, worker)
-            ? Verdict.No
-            : DeciderChain.EvaluateShard(new PlacementRequest(Context, worker, shard, kind, sourceId));
+        DeciderChain.EvaluateShard(new PlacementRequest(Context, worker, shard, kind, sourceId));
 
     private void RecordMove(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, CodedMessage reason)
     {

@@ -28,6 +28,7 @@ internal sealed partial class OldRevocationFinder(
 
     // What the last scan has found, and the state may lack. It is still proposed if the cluster has filled meanwhile.
     private ImmutableQueue<AdoptRevocations> findings = [];
+    private volatile bool wasSlow;
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
@@ -56,8 +57,15 @@ internal sealed partial class OldRevocationFinder(
         return scan.RunAsync(maxAge, directory => Scan(directory, cluster, includesOtherClusters: isEmpty));
     }
 
+    /// <summary>Whether a change waits for the scan. A cluster in use waits only once for a folder that hangs.</summary>
+    public bool IsWorthWaiting(PlacementSnapshot state) => !wasSlow || LostState.IsPossible(state);
+
     /// <summary>Warns that a change could not wait for the scan.</summary>
-    public void ReportSlowScan() => scan.ReportSlowScan();
+    public void ReportSlowScan()
+    {
+        wasSlow = true;
+        scan.ReportSlowScan();
+    }
 
     /// <summary>Returns the next command that would change the state's revocations; null if there is none.</summary>
     public AdoptRevocations? PlanAdoption(PlacementSnapshot state)
@@ -89,6 +97,7 @@ internal sealed partial class OldRevocationFinder(
         lock (sync)
         {
             findings = [.. commands];
+            wasSlow = false;
         }
     }
 

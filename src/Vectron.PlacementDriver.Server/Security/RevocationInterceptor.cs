@@ -33,7 +33,8 @@ internal sealed class RevocationInterceptor(
     private async Task<PlacementSnapshot> AdoptOldRevocationsAsync(PlacementSnapshot state, ServerCallContext call)
     {
         // A folder that hangs must not stop all changes. What it holds is then adopted later.
-        if (!await deadlines.WaitBrieflyAsync(oldRevocations.ScanIfDueAsync(state), call))
+        var scan = oldRevocations.ScanIfDueAsync(state);
+        if (oldRevocations.IsWorthWaiting(state) && !await deadlines.WaitBrieflyAsync(scan, call))
         {
             oldRevocations.ReportSlowScan();
         }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
@@ -41,7 +42,8 @@ public sealed record RecordComparedCounts(ImmutableArray<ComparedCounts> Shards)
             }
 
             var difference = result.Difference is { } found ? found with { Revision = draft.NextRevision } : null;
-            shard = shard with { CountDifference = difference };
+            var repair = RepairConsent.AfterCounts(shard.Repair, difference);
+            shard = shard with { CountDifference = difference, Repair = repair };
             draft.Put(shard);
             if (difference is not null)
             {

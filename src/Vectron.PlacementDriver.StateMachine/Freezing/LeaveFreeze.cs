@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -120,7 +121,7 @@ public sealed record LeaveFreeze(bool Force) : Command
             var shard = draft.FindShard(id)!;
             if (!shard.Retiring)
             {
-                shard = MembershipAdoption.AdoptIfReported(draft, shard);
+                shard = RouteGrace.AfterFreeze(draft, MembershipAdoption.AdoptIfReported(draft, shard));
             }
 
             draft.Put(shard with

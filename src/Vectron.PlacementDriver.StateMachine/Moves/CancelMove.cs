@@ -11,6 +11,7 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// Cancels a shard's move at an operator's request. If the shard's Raft group has not changed yet, the move ends at
 /// once. If the target worker has already joined the group, it is removed again. In that case the command
 /// returns the target's id. A request for a repair is withdrawn with its move, or before it has one.
+/// So is an accepted loss.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard. Rejected with
@@ -36,7 +37,7 @@ public sealed record CancelMove(ulong ShardId) : Command
             return freeze.Reject(MessageCode.MovesNotReviewed.With());
         }
 
-        if (!shard.IsMoving && RepairConsent.IsRequested(shard))
+        if (!shard.IsMoving && RepairConsent.HasOperatorSpoken(shard))
         {
             draft.Put(WithdrawRepair(draft, shard));
             return CommandOutcome.Accepted();

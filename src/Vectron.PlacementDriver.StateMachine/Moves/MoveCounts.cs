@@ -14,6 +14,7 @@ internal sealed class MoveCounts(IPlacementState state)
 
     private readonly SortedDictionary<ulong, WorkerCounts> countsByWorker = [];
     private readonly SortedDictionary<ulong, LeaderCounts> countsByLeader = [];
+    private readonly SortedDictionary<ulong, Incoming> incomingByTarget = [];
     private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone =
         new(LocationComparer.ByZone(state.FeatureLevel));
 
@@ -32,6 +33,22 @@ internal sealed class MoveCounts(IPlacementState state)
     public LeaderCounts GetLeaderCounts(ulong leaderId) => countsByLeader.GetValueOrDefault(leaderId);
 
     public int CountIntoZone(WorkerLocation location) => movesByTargetZone.GetValueOrDefault(location);
+
+    /// <summary>The size of the new copies that a worker's disk figure cannot show yet.</summary>
+    public ReplicaSize GetIncomingSize(ulong workerId)
+    {
+        if (!incomingByTarget.TryGetValue(workerId, out var incoming))
+        {
+            return default;
+        }
+
+        while (incoming.Unsized.TryDequeue(out var shard))
+        {
+            incoming.Size = incoming.Size.Add(Disks.GetSize(shard));
+        }
+
+        return incoming.Size;
+    }
 
     public void Add(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, bool isLeaving, bool isArriving)
     {
@@ -101,11 +118,22 @@ internal sealed class MoveCounts(IPlacementState state)
         var isDiskSizeKnown = target.Resources.DiskBytes > 0;
         if (isDiskSizeKnown && !CanDiskShowCopy(target, shard.Move))
         {
-            counts.IncomingSize = counts.IncomingSize.Add(Disks.GetSize(shard));
+            AddIncoming(target.Id, shard);
         }
 
         countsByWorker[target.Id] = counts;
         movesByTargetZone[target.Location] = CountIntoZone(target.Location) + 1;
+    }
+
+    // An estimate reads all shards of some workers, so it waits until it is needed. Older levels estimated at once.
+    private void AddIncoming(ulong targetId, Shard shard)
+    {
+        var incoming = incomingByTarget.GetValueOrDefault(targetId) ?? (incomingByTarget[targetId] = new Incoming());
+        incoming.Unsized.Enqueue(shard);
+        if (state.FeatureLevel < Level14.DiskEstimates)
+        {
+            _ = GetIncomingSize(targetId);
+        }
     }
 
     private bool CanDiskShowCopy(Worker target, ShardMove? move)
@@ -122,11 +150,18 @@ internal sealed class MoveCounts(IPlacementState state)
     }
 
     /// <summary>The moves to or from one worker.</summary>
-    internal record struct WorkerCounts(int Moves, int Leaving, int Arriving, ReplicaSize IncomingSize);
+    internal record struct WorkerCounts(int Moves, int Leaving, int Arriving);
 
     /// <summary>
     /// The moves of the shards that one worker leads. Each optional move that is well under way earns the leader an
     /// extra slot in <see cref="Level12SlotCheck"/>.
     /// </summary>
     internal record struct LeaderCounts(int Moves, int OptionalMoves, int OptionalMovesWellUnderWay);
+
+    private sealed class Incoming
+    {
+        public Queue<Shard> Unsized { get; } = [];
+
+        public ReplicaSize Size { get; set; }
+    }
 }

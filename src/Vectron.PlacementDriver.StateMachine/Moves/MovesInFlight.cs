@@ -74,7 +74,7 @@ internal sealed class MovesInFlight
     }
 
     /// <summary>The size of the replicas that are yet to reach a worker; zero if its disk size is unknown.</summary>
-    internal ReplicaSize GetIncomingSize(ulong workerId) => all.GetWorkerCounts(workerId).IncomingSize;
+    internal ReplicaSize GetIncomingSize(ulong workerId) => all.GetIncomingSize(workerId);
 
     /// <summary>Counts a move that has just been planned or begun, so its replicas have yet to move.</summary>
     internal void Add(Shard shard, MoveKind kind, ulong sourceId, ulong targetId)

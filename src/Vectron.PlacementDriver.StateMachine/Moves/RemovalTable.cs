@@ -66,15 +66,18 @@ internal static class RemovalTable
         // The source of a rollback is the replica that the move had added.
         var move = replica.Shard.Move;
         var isBeingRolledBack = move is { IsRollBack: true } && move.SourceId == replica.WorkerId;
-        return isBeingRolledBack && MayRollBack(replica);
+        if (!isBeingRolledBack)
+        {
+            return false;
+        }
+
+        // A target that was proven may since have become the only complete copy.
+        return (replica.IsNewcomer || !IsKeptForDispute(replica))
+            && (replica.State.CopyRules.MayRollBack(replica) || IsOutdatedLearner(replica) || HoldsUpRepair(replica));
     }
 
-    /// <summary>Whether a rollback would remove the replica that a move has added, whatever else applies.</summary>
-    public static bool MayRollBack(in Replica added) =>
-        added.State.CopyRules.MayRollBack(added) || IsOutdatedLearner(added) || IsInTheWayOfRepair(added);
-
     // The rows below would keep it for good: no repair starts beside a move, or in a shard with a voter too many.
-    private static bool IsInTheWayOfRepair(in Replica added) =>
+    private static bool HoldsUpRepair(in Replica added) =>
         added.State.FeatureLevel >= Level14.PromptRollBacks
         && (added.IsDead || added.IsStranded || added.State.GetReplicas(added.Shard).Any(static replica => replica.IsOutvoted))
         && !CopyDamage.IsDisputed(added)

@@ -39,6 +39,12 @@ internal static class RouteGrace
         return updated;
     }
 
+    /// <summary>Restarts a grace period. A freeze stops the updates, so routes may have named the source.</summary>
+    public static Shard AfterFreeze(IPlacementState state, Shard shard) =>
+        state.FeatureLevel >= Level14.FullRouteGrace && shard.Move is { UnroutedSinceUnixMs: not null } move
+            ? shard with { Move = move with { UnroutedSinceUnixMs = state.ClockUnixMs } }
+            : shard;
+
     /// <summary>Explains that cached routes may still name the source; null if they have expired.</summary>
     public static CodedMessage? FindObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
@@ -61,13 +67,12 @@ internal static class RouteGrace
     public static bool HasReleasedSlots(IPlacementState state, ShardMove move) =>
         move.UnroutedSinceUnixMs is not null && state.FeatureLevel >= Level12.LongRouteGrace;
 
-    // Routes avoid a source that is not live, unless all members have just restarted with it.
+    // A source that has only just gone silent or restarted may still be in cached routes, and may answer again.
     private static bool IsNeeded(IPlacementState state, Shard shard, ShardMove move)
     {
         var isEnabled = state.FeatureLevel >= Level5.Participation && GetDurationMs(state) > 0;
         var source = state.GetReplica(shard, move.SourceId);
-        var isRestarting = state.FeatureLevel >= Level14.AbsentSources && source is { IsDead: false, Worker.Healthy: true };
-        return isEnabled && (source.IsLive || isRestarting);
+        return isEnabled && (state.FeatureLevel >= Level14.FullRouteGrace ? !source.IsDead : source.IsLive);
     }
 
     /// <summary>How long a source stays out of the routes before it leaves.</summary>

@@ -12,6 +12,9 @@ namespace Vectron.PlacementDriver.StateMachine.Placement;
 /// </remarks>
 internal sealed class DiskEstimator(IPlacementState state)
 {
+    /// <summary>On a real worker, a vector takes up to about this many times its own bytes.</summary>
+    public const int MaxPlausibleOverhead = 4;
+
     private const int WholeDiskMilliPercent = 100_000;
 
     // Each sum reads all shards of its worker.
@@ -38,6 +41,10 @@ internal sealed class DiskEstimator(IPlacementState state)
         return (long)Int128.Min(milliPercent, worker.Load.DiskMilliPercent);
     }
 
+    /// <summary>The bytes on a worker's disk that its vectors cannot explain.</summary>
+    public long GetOtherBytes(Worker worker) =>
+        (long)Int128.Max(0, GetUsedBytes(worker) - ((Int128)MaxPlausibleOverhead * GetVectorBytes(worker)));
+
     private static long GetUsedBytes(Worker worker) =>
         (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / WholeDiskMilliPercent);
 
@@ -54,7 +61,7 @@ internal sealed class DiskEstimator(IPlacementState state)
             return null;
         }
 
-        var bytes = (Int128)ReplicaSize.GetReportedBytes(state, shard);
+        var bytes = (Int128)ReplicaSize.GetHighestBytes(state, shard);
         return GetWorkers(shard)
             .Where(worker => worker.CountVectors(shard.Id) is not null && GetUsedBytes(worker) > 0)
             .Where(worker => GetVectorBytes(worker) > 0)

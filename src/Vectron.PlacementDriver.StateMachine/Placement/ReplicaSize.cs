@@ -21,6 +21,10 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
     public static long GetReportedBytes(IPlacementState state, Shard shard) =>
         LoadMap.GetBytes(shard, FindVectorCount(state, shard) ?? 0);
 
+    /// <summary>The bytes of the highest count. Stored counts lag, so the median may miss a fast growth.</summary>
+    public static long GetHighestBytes(IPlacementState state, Shard shard) =>
+        LoadMap.GetBytes(shard, shard.Replicas.Max(id => state.FindWorker(id)?.CountVectors(shard.Id)) ?? 0);
+
     /// <summary>
     /// The lower median of the vector counts that the replicas report, as in <see cref="LoadMap"/>; null if none does.
     /// </summary>

@@ -51,16 +51,23 @@ internal static class RepairConsent
     }
 
     /// <summary>Returns the repair without its accepted loss, if a scrub has found a clearly larger one.</summary>
-    internal static CopyRepair AfterScrub(CopyRepair repair, ScrubResult result)
-    {
-        var limitPerMille = (2 * (repair.AcceptedPerMille ?? 0)) + SamplingNoisePerMille;
-        var hasGrown = result.Findings
-            .Any(finding => finding.WorkerId == repair.WorkerId && finding.AtRiskPerMille > limitPerMille);
-        return hasGrown ? repair with { AcceptsLoss = null, AcceptedPerMille = null } : repair;
-    }
+    internal static CopyRepair AfterScrub(CopyRepair repair, ScrubResult result) => WithLossOf(
+        repair, result.Findings.Where(each => each.WorkerId == repair.WorkerId).Max(each => each.AtRiskPerMille));
 
-    private static bool HasOperatorSpoken(Shard shard) =>
+    /// <summary>Does the same if the counts have shown a clearly larger loss.</summary>
+    internal static CopyRepair? AfterCounts(CopyRepair? repair, CountDifference? counts) =>
+        counts is { Outliers: not null, HolderVectors: > 0 } && counts.HolderId == repair?.WorkerId
+            ? WithLossOf(repair, (long)(((Int128)counts.HolderVectors - counts.Vectors) * 1_000 / counts.HolderVectors))
+            : repair;
+
+    /// <summary>Whether an operator has asked for a repair, or accepted a loss, since the last restore.</summary>
+    internal static bool HasOperatorSpoken(Shard shard) =>
         shard.Repair is { RequestEpoch: { } epoch } && !shard.WasRestoredSince(epoch);
+
+    private static CopyRepair WithLossOf(CopyRepair repair, long? atRiskPerMille) =>
+        atRiskPerMille > (2 * (repair.AcceptedPerMille ?? 0)) + SamplingNoisePerMille
+            ? repair with { AcceptsLoss = null, AcceptedPerMille = null }
+            : repair;
 
     private static CodedMessage? FindObstacleIfUnasked(Replica damaged)
     {

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Repairs;
@@ -26,7 +27,14 @@ internal static class RepairMoves
     internal static bool MustRemoveFirst(PlacementContext context, Replica damaged)
     {
         var mustKeepLead = damaged.Shard.LeaderId == damaged.WorkerId && !CanHandOver(damaged);
-        return mustKeepLead || !HasTarget(context, WithSoundLeader(damaged), MoveKind.CopyRepair, damaged.WorkerId);
+        var shard = WithSoundLeader(damaged);
+        if (damaged.State.FeatureLevel >= Level14.KeptDisputes && CopyDamage.IsDisputed(damaged))
+        {
+            // No move may begin before the loss is accepted, but the question is how the repair goes after that.
+            shard = shard with { Repair = new(damaged.WorkerId) { RequestEpoch = shard.Epoch, AcceptsLoss = true } };
+        }
+
+        return mustKeepLead || !HasTarget(context, shard, MoveKind.CopyRepair, damaged.WorkerId);
     }
 
     /// <summary>Explains why the repair's move may not start; null if it may. The deciders check its target.</summary>

@@ -134,8 +134,10 @@ public sealed record RequestRepairs(ImmutableArray<CopyToRepair> Copies) : Comma
 
         if (copy.OnlyAcceptsLoss == true)
         {
-            // A shard has one record, and a running repair needs its own.
-            var isOtherCopyRepaired = RepairMoves.IsUnderWay(shard) && shard.Move!.SourceId != copy.WorkerId;
+            // A shard has one record, and a requested or running repair needs its own.
+            var isOtherCopyRepaired = RepairMoves.IsUnderWay(shard)
+                ? shard.Move!.SourceId != copy.WorkerId
+                : RepairConsent.IsRequested(shard) && shard.Repair!.WorkerId != copy.WorkerId;
             return isOtherCopyRepaired ? MessageCode.RepairAwaitsMove.With(shard.Id) : null;
         }
 

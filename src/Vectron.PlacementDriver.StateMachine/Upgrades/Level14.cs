@@ -21,6 +21,9 @@ internal static class Level14
     /// <summary>No voter is added beside a replica that is outside its group. A move removes that one first.</summary>
     public const int AbsentSources = 14;
 
+    /// <summary>Only a dead source leaves its group without the route grace. A freeze restarts it.</summary>
+    public const int FullRouteGrace = 14;
+
     /// <summary>A suspect worker is no preferred leader.</summary>
     public const int WithdrawnPreferences = 14;
 

@@ -96,7 +96,7 @@ public sealed class RepairCommandTests
 
         var run = await RepairAsync(fixture, "docs", "--worker", "1", "--accept-loss", "--yes");
 
-        run.Output.Should().Contain("the copy on worker 1 is given up");
+        run.Output.Should().Contain("the copy on worker 1 is given up").And.Contain("the loss is accepted in 1");
         fixture.Replication.Current.Shards[fixture.Docs.GetShardId(id)].Repair
             .Should().BeEquivalentTo(new { WorkerId = 1, AcceptsLoss = true, OnlyAcceptsLoss = true });
     }

@@ -1,4 +1,6 @@
+using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Planning.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Repairs;
@@ -79,6 +81,41 @@ public sealed class DisputedCopyTests
 
         scenario.ShouldKeep(Disputed);
         scenario.State.GetFinding("copies-repairing").Should().BeNull();
+    }
+
+    [Fact]
+    public void AcceptedLoss_IsWithdrawnByMovesCancel()
+    {
+        scenario.Dispute(Disputed);
+        AcceptLoss();
+
+        scenario.Cluster.Apply(new CancelMove(1)).Message.Should().BeEmpty();
+
+        scenario.Cluster.Apply(new DrainWorker(Disputed)).Message.ToString().Should().Contain(Command);
+    }
+
+    [Theory]
+    [InlineData(610, true)]
+    [InlineData(900, false)]
+    public void AcceptedLoss_EndsWhenTheCountsShowAClearlyLargerOne(int count, bool stands)
+    {
+        scenario.Dispute(Disputed);
+        AcceptLoss();
+
+        var counts = new CountDifference(scenario.Other, 600, Disputed, count) { Outliers = [new(Disputed, true)] };
+        scenario.Cluster.Apply(new RecordComparedCounts([new(1, scenario.Shard.Epoch) { Difference = counts }]));
+
+        RepairConsent.AcceptsLoss(scenario.Shard, Disputed).Should().Be(stands);
+    }
+
+    [Fact]
+    public void Preview_BeforeTheLossIsAccepted_UsesTheSpare()
+    {
+        scenario.Dispute(Disputed);
+
+        var preview = new RepairOutlook(scenario.State).Preview(scenario.State.GetReplica(scenario.Shard, Disputed));
+
+        preview.Should().Be((false, null));
     }
 
     [Theory]

@@ -74,6 +74,17 @@ public sealed class RepairBesideMoveTests
         scenario.Cluster.Apply(new MoveReplica(1, scenario.Follower, SpareId)).IsAccepted.Should().BeFalse();
     }
 
+    [Fact]
+    public void ProvenTarget_ThatIsThenDisputed_OutlastsItsRollBack()
+    {
+        MoveUntil(MovePhase.RemovalDue);
+
+        scenario.Dispute(SpareId);
+
+        scenario.ShouldKeep(SpareId);
+        Shard.Replicas.Should().Contain(scenario.Follower);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
@@ -108,13 +119,15 @@ public sealed class RepairBesideMoveTests
         scenario.Mark(scenario.Follower);
         scenario.Run();
 
-        Evaluate(scenario.State, MoveKind.Rebalance).Should().Be(Verdict.No);
-        Evaluate(scenario.State, MoveKind.Drain).Should().Be(Verdict.Yes);
-        var nextDay = scenario.State with { ClockUnixMs = scenario.State.ClockUnixMs + RepairConsent.RelapseMs };
-        Evaluate(nextDay, MoveKind.Rebalance).Should().Be(Verdict.Yes);
+        MayMoveBackAfter(0).Should().BeFalse();
+        MayMoveBackAfter(RepairConsent.RelapseMs).Should().BeTrue();
 
-        Verdict Evaluate(PlacementSnapshot state, MoveKind kind) => new MovePlanning(state, enforcesMoveLimits: true)
-            .Evaluate(state.Workers[scenario.Follower], Shard, kind, SpareId);
+        bool MayMoveBackAfter(long ms)
+        {
+            var state = scenario.State with { ClockUnixMs = scenario.State.ClockUnixMs + ms };
+            return new MovePlanning(state, enforcesMoveLimits: true)
+                .MayBalance(Shard, SpareId, state.Workers[scenario.Follower]);
+        }
     }
 
     private void MoveUntil(MovePhase phase)

@@ -45,15 +45,29 @@ public sealed class DiskEstimateTests
     }
 
     [Theory]
-    [InlineData(39, true)]
-    [InlineData(40, false)]
-    public void SingleMove_IsRefusedByTheEstimate_OnlyIfItWouldOverflowTheDisk(int usedPercent, bool isAllowed)
+    [InlineData(MoveKind.Rebalance, 39, 0, true)]
+    [InlineData(MoveKind.Rebalance, 40, 0, false)]
+    [InlineData(MoveKind.Drain, 40, 10, false)]
+    [InlineData(MoveKind.Drain, 40, 0, true)]
+    [InlineData(MoveKind.FillUp, 40, 10, true)]
+    public void SingleMove_IsRefusedByTheEstimate_OnlyIfItWouldOverflowTheDisk(
+        MoveKind kind, int usedPercent, long heldGiB, bool isAllowed)
     {
-        var planning = new MovePlanning(WithDisk(state, 4, usedPercent), enforcesMoveLimits: true);
+        var withTarget = WithDisk(state, 4, usedPercent, new ShardLoad(2, heldGiB * VectorsPerGiB, 0));
+        var context = new MovePlanning(withTarget, enforcesMoveLimits: true).Context;
 
-        var verdict = planning.Evaluate(planning.Snapshot.Workers[4], state.Shards[1], MoveKind.Drain, sourceId: 3);
+        var verdict = new DiskSpaceDecider().Evaluate(new(context, withTarget.Workers[4], state.Shards[1], kind, 3));
 
         verdict.Should().Be(isAllowed ? Verdict.Yes : Verdict.No);
+    }
+
+    [Fact]
+    public void Estimate_ShowsAGrowth_ThatOnlyOneWorkerHasReportedYet()
+    {
+        ShardLoad[] old = [new(1, 1_000, 0), new(2, 1_000, 0)];
+        var lagging = WithDisk(WithDisk(state, 1, 5, old), 2, 5, old);
+
+        new DiskEstimator(lagging).GetMilliPercent(state.Workers[3], state.Shards[1]).Should().Be(90_000);
     }
 
     [Fact]

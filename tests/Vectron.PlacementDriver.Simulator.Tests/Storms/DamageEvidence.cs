@@ -89,7 +89,9 @@ internal sealed class DamageEvidence(StormRun storm)
             .Where(id => storm.FindProcess(id) is { Worker.Profile.ReportsCounts: true })
             .Where(id => !storm.Absences.OutSince.ContainsKey(id) && storm.Groups.GetCopy(shard.Id, id).IsLive)
             .ToLookup(id => storm.Groups.GetCopy(shard.Id, id).IsWhole);
-        if (reporting[true].Count() <= shard.Replicas.Length / 2)
+
+        // A copy that was filled beside a damaged one may be its clone, so it is no witness.
+        if (reporting[true].Count(id => storm.State.GetReplica(shard, id).IsCredible) <= shard.Replicas.Length / 2)
         {
             return;
         }

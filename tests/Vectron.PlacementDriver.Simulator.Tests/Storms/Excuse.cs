@@ -6,7 +6,7 @@ internal enum Excuse
     /// <summary>A copy had silently lost writes, and no scrub or count had shown that.</summary>
     UnseenLoss,
 
-    /// <summary>No majority of right copies could be read, so neither a scrub nor counts could tell which copy is right.</summary>
+    /// <summary>No majority of right copies could be read, so no scrub or count could tell which is right.</summary>
     SharedLoss,
 
     /// <summary>Each worker that could serve a shard had a damaged copy of another, which a fan-out reads too.</summary>
@@ -27,11 +27,20 @@ internal enum Excuse
     /// <summary>The operator had asked for a repair that removes first, and so had accepted a smaller group.</summary>
     RepairRemovedFirst,
 
+    /// <summary>The operator moved a cut-off replica by hand, and so chose a voter beside it. The storm ends.</summary>
+    MovedByHand,
+
     /// <summary>A fault that the driver had not noticed at the seal kept it from lifting that seal in time.</summary>
     FaultUnderSeal,
 
     /// <summary>Clients' writes or other files filled a disk after the order, which ends the storm.</summary>
     DiskFilledByOthers,
+
+    /// <summary>One copy filled a disk, and no count had told its size beside other files. The storm ends.</summary>
+    UnknownSize,
+
+    /// <summary>Balancing tried a worker with a closed port again. Nothing else shows that it is open.</summary>
+    PortMayBeOpen,
 
     /// <summary>A job waits for a worker that does not exist, and <c>doctor</c> has advice.</summary>
     MissingWorker,

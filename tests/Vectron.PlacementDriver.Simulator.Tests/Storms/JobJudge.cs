@@ -37,10 +37,7 @@ internal sealed class JobJudge(StormRun run, Storm storm, FaultPlayer faults)
 
         NoteChanges();
         var open = work.List();
-        if (open.Count > 0 || !run.Run.AreStepsOver || run.Run.IsOperatorBusy)
-        {
-            openAt = run.Now;
-        }
+        openAt = open.Count > 0 || !run.Run.AreStepsOver ? run.Now : openAt;
 
         // The operator would soon add a worker, which hides that none was missing.
         foreach (var shard in open.Select(each => each.Shard).Where(work.IsNeededWorkerBarred))
@@ -55,7 +52,7 @@ internal sealed class JobJudge(StormRun run, Storm storm, FaultPlayer faults)
         }
 
         var calmSince = new[] { faultsEnd, storm.Cluster.LastStepEnd, workerCameAt }.Max();
-        if (run.Now - new[] { openAt, calmSince }.Max() >= QuietTime)
+        if (run.Now - new[] { openAt, calmSince }.Max() >= (run.Run.IsOperatorBusy ? Margin : QuietTime))
         {
             End(jobTime: openAt);
         }
@@ -104,6 +101,12 @@ internal sealed class JobJudge(StormRun run, Storm storm, FaultPlayer faults)
     private void Judge(Shard shard, string problem)
     {
         var details = $"shard {shard.Id} is on workers {string.Join(", ", shard.Replicas)}";
+        if (work.IsNewTryAtClosedPort(shard.Move))
+        {
+            run.Allow(Excuse.PortMayBeOpen);
+            return;
+        }
+
         if (work.FindExcuse(shard) is not { } excuse)
         {
             var isIdle = run.Now - changedAt > TimeSpan.FromMinutes(3);

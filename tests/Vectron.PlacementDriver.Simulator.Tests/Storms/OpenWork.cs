@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.Simulator.Workers;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Statuses;
@@ -59,7 +60,9 @@ internal sealed class OpenWork
 
         var members = shard.Replicas.Select(storm.FindProcess).OfType<WorkerProcess>().ToArray();
         var isSplitting = storm.State.Collections[shard.Collection].Split is not null;
-        if (members.Union(Usable).Any(process => !CanCopy(process.Worker.Profile, isSplitting)))
+        var incapable = members.Union(Usable).Where(process => !CanCopy(process.Worker.Profile, isSplitting)).ToArray();
+        var hasCapableSpare = Usable.Except(incapable).Any(process => CanJoin(process, shard));
+        if (incapable.Length > 0 && (isSplitting || !hasCapableSpare || incapable.Any(members.Contains)))
         {
             return Excuse.MissingCapability;
         }
@@ -98,6 +101,13 @@ internal sealed class OpenWork
             && Usable.Any(each => givenUpEarly.Contains((shard.Id, each.Id)) && !shard.Replicas.Contains(each.Id))
             && !Usable.Any(each => CanJoin(each, shard));
     }
+
+    /// <summary>Whether balancing tries a worker with a closed port again, and has not done so for too long.</summary>
+    public bool IsNewTryAtClosedPort(ShardMove? move) =>
+        move is { Kind: MoveKind.Rebalance }
+        && storm.FindProcess(move.TargetId) is { Worker.IsIsolated: true }
+        && storm.State.ClockUnixMs - move.StartedUnixMs
+            < storm.State.Settings.EffectiveDownAfterMs + RebootTime.TotalMilliseconds;
 
     private static bool CanCopy(WorkerProfile profile, bool isSplitting) =>
         profile.HasVectorsInSnapshots && (profile.SupportsSplits || !isSplitting);
@@ -155,9 +165,19 @@ internal sealed class OpenWork
         return CountZones(storm.State, shard.Replicas) < wanted;
     }
 
+    // A worker never frees its last shard, so it keeps its smallest unless that one frees enough.
+    private bool IsWorthMoving(Shard shard, WorkerProcess full)
+    {
+        var size = storm.Groups.CountVectors(shard.Id, full.Id);
+        return GetDiskPercent(full, added: -size) < FullDiskPercent - 5
+            || full.Worker.Disk.Directories.Keys.Any(id => storm.Groups.CountVectors(id, full.Id) < size * 0.8)
+            || !full.Worker.Profile.ReportsCounts;
+    }
+
     private bool CouldRelieveDisk(Shard shard) =>
         Usable.Any(full => shard.Replicas.Contains(full.Id)
             && GetDiskPercent(full, added: 0) > FullDiskPercent
+            && IsWorthMoving(shard, full)
             && Usable.Any(other => CanJoin(other, shard) && other.Worker.Profile.Zone == full.Worker.Profile.Zone));
 
     // A target must keep a wide margin, because the driver can only estimate a copy's size.

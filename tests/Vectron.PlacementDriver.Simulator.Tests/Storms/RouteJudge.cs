@@ -18,6 +18,9 @@ internal sealed class RouteJudge(StormRun storm)
     // When a route last named each worker. A fan-out search asks that worker for all its shards of the collection.
     private readonly Dictionary<(string Collection, ulong WorkerId), TimeSpan> askedAt = [];
     private readonly Dictionary<(ulong ShardId, ulong WorkerId), TimeSpan> routedAt = [];
+
+    // While no replica runs, a route must name some that do not. No order can make such a route worse.
+    private readonly Dictionary<(ulong ShardId, ulong WorkerId), TimeSpan> servedAt = [];
     private Dictionary<(ulong ShardId, ulong WorkerId), int> shortSeconds = [];
 
     private TimeSpan CacheTime => storm.Run.Cluster.Scenario.RouteCache;
@@ -70,6 +73,10 @@ internal sealed class RouteJudge(StormRun storm)
                 {
                     var workerId = idsByAddress.GetValueOrDefault(address);
                     askedAt[(collection.Name, workerId)] = routedAt[(route.ShardId, workerId)] = storm.Now;
+                    if (storm.Groups.GetCopy(route.ShardId, workerId).IsLive)
+                    {
+                        servedAt[(route.ShardId, workerId)] = storm.Now;
+                    }
                 }
             }
         }
@@ -83,7 +90,7 @@ internal sealed class RouteJudge(StormRun storm)
             Fail("a split ends before a routed follower has applied the copied vectors", shard, process);
         }
 
-        var hasDroppedCopy = routedAt.TryGetValue((shard.Id, process.Id), out var at)
+        var hasDroppedCopy = servedAt.TryGetValue((shard.Id, process.Id), out var at)
             && storm.Now - at < CacheTime
             && !shard.Replicas.Contains(process.Id)
             && process.Worker is { Profile.IsSearchOnly: false } worker

@@ -100,7 +100,7 @@ internal sealed partial class StormRun
     public void Schedule(TimeSpan delay, Action action) => Run.Cluster.Timeline.Schedule(delay, action);
 
     public void Fail(Promise promise, string cause, string details) =>
-        Verdict.Breaches.TryAdd(new(promise, cause), $@"at {Now:mm\:ss}, {details}");
+        Verdict.Breaches.TryAdd(new(promise, cause), $@"at {Now:h\:mm\:ss}, {details}");
 
     public void Allow(Excuse excuse) => Verdict.Excuses.Add(excuse);
 
@@ -187,7 +187,9 @@ internal sealed partial class StormRun
             .Concat(report.MissedGoals).First();
 
         // The judge of losses has seen every order, so the faults did this by themselves.
-        var hasLostData = storm.Faults.Any(fault => fault.Kind == FaultKind.LostDisk) || Evidence.WasAnyCopyDamaged;
+        var hasLostData = storm.Faults.Any(fault => fault.Kind == FaultKind.LostDisk)
+            || Evidence.WasAnyCopyDamaged
+            || ActiveShards.Any(shard => Groups.WasDamaged(shard.Id));
         if (hasLostData && text.Contains("no member of its group holds them", StringComparison.Ordinal))
         {
             Allow(Excuse.LostToFaults);
@@ -199,6 +201,14 @@ internal sealed partial class StormRun
             && text.Contains($"lost its replica on worker {each.Id} ", StringComparison.Ordinal)))
         {
             Allow(Excuse.ReplacedAfterTimeout);
+            return;
+        }
+
+        if (ActiveShards.Any(shard => shard.Move is { } move && move.IsByHand(State)
+            && text.Contains($"{shard.Id} added member ", StringComparison.Ordinal)
+            && text.Contains($"while member {move.SourceId} was down", StringComparison.Ordinal)))
+        {
+            Allow(Excuse.MovedByHand);
             return;
         }
 

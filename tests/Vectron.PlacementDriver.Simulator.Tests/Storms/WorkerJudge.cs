@@ -1,4 +1,6 @@
 using Vectron.PlacementDriver.Simulator.Cluster;
+using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Shards;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
 
@@ -50,6 +52,13 @@ internal sealed class WorkerJudge
         }
     }
 
+    // Without counts, all replicas seem alike. With them, other files look like the overhead of a store.
+    private bool IsSizeUnknown(Shard shard, WorkerProcess target) =>
+        MoveCounts.IsRepair(shard.Move!.Kind)
+        || (target.Worker.Disk.OtherData > 0 && shard.Move.Kind != MoveKind.Rebalance)
+        || !shard.Replicas.Any(id => id != target.Id
+            && storm.FindProcess(id) is { Worker.Profile: { ReportsCounts: true, DiskVectors: > 0 } });
+
     private void JudgeFullDisk(WorkerProcess process)
     {
         var worker = process.Worker;
@@ -63,6 +72,14 @@ internal sealed class WorkerJudge
         if (worker.CountUsedDisk() - unforeseen <= worker.Profile.DiskVectors)
         {
             storm.Allow(Excuse.DiskFilledByOthers);
+            return;
+        }
+
+        // Several copies at once are never excused, because each can wait for the disk to show the one before.
+        var arriving = storm.ActiveShards.Where(shard => shard.Move?.TargetId == process.Id);
+        if (arriving.ToArray() is [var only] && IsSizeUnknown(only, process))
+        {
+            storm.Allow(Excuse.UnknownSize);
             return;
         }
 

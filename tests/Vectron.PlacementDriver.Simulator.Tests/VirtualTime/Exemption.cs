@@ -2,7 +2,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 
 /// <summary>The cases in which a run may break a check, because the driver or a scrub cannot know better.</summary>
 /// <remarks>
-/// Each states what they could not have known. The last four do not, so they can hide faults of the rules. The storms
+/// Each states what they could not have known. The last three do not, so they can hide faults of the rules. The storms
 /// judge those cases without them, and they must go with the storms' known failures.
 /// </remarks>
 internal enum Exemption

@@ -28,7 +28,7 @@ internal sealed class WrongCopyCheck(VirtualScenario run, ShardCopies shard)
         {
             ulong[] seenKeys = [.. truth.FindWrongKeys(workerId).Where(key => FindRightCopies(key).Length > 0)];
             run.SeenLosses.UnionWith(seenKeys.Select(key => truth.GetLoss(workerId, key)));
-            if (seenKeys.Any(HasRightMajority))
+            if (seenKeys.Any(key => HasRightMajority(key) && FindDoubt(key, workerId) is null))
             {
                 run.OutvotedCopies.Add((shard.ShardId, workerId));
             }

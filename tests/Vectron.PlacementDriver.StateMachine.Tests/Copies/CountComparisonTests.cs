@@ -55,8 +55,26 @@ public sealed class CountComparisonTests
         replicas.Where(CopyDamage.IsDisputed).Should().HaveCount(isDisputed ? 1 : 0);
         ShardRouter.GetRoute(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id).Should().Equal(2, 3);
 
+        Compare((9, count), (9, count), (10, 601)).Should().BeEmpty("a second copy can lose the same vectors");
         Compare((10, 601), (10, 601), (10, 601));
         cluster.Shard(1).CountDifference.Should().BeNull();
+    }
+
+    [Theory]
+    [InlineData(590, 610, 610, true)]
+    [InlineData(610, 615, 610, true)]
+    [InlineData(610, 900, 900, true)]
+    [InlineData(610, 400, 400, true)]
+    [InlineData(590, 400, 400, false)]
+    public void Finding_FollowsALargeChange_AndKeepsADispute(int first, int later, int shown, bool isDisputed)
+    {
+        foreach (var count in new[] { first, first, first, later, later, later })
+        {
+            Compare((9, count), (9, 600), (9, 600));
+        }
+
+        cluster.Current.GetFindingsText("counts-differ").Should().Contain($"{shown}");
+        CopyDamage.IsDisputed(cluster.Current.GetReplica(cluster.Shard(1), 1)).Should().Be(isDisputed);
     }
 
     [Fact]

@@ -82,10 +82,13 @@ internal static class RepairCommand
     private static ExitCode Judge(RepairPlan plan) =>
         plan.Repairs.Any(repair => repair.Refusal is not null) ? ExitCode.No : ExitCode.Done;
 
-    private static string DescribeRefusals(RepairPlan plan) =>
-        plan.Repairs.Count(repair => repair.Refusal is not null) is > 0 and var count
-            ? $". {Plural.Of(count, "shard")} cannot be repaired or checked now"
-            : "";
+    private static string DescribeRefusals(RepairPlan plan)
+    {
+        var refusedCount = plan.Repairs.Count(repair => repair.Refusal is not null);
+        var givenUpCount = plan.Requested.Count(repair => repair.Refusal is not null);
+        var givenUp = givenUpCount > 0 ? $", but the loss is accepted in {givenUpCount}" : "";
+        return refusedCount > 0 ? $". {Plural.Of(refusedCount, "shard")} cannot be repaired or checked now{givenUp}" : "";
+    }
 
     private static string DescribeSoundScope(RepairScope scope, int shardCount)
     {

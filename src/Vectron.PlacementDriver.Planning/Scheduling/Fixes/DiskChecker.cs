@@ -71,9 +71,9 @@ internal sealed class DiskChecker : WorkerChecker
         }
 
         // Large replicas are preferred, so that fewer have to move. Their sizes are calculated from vector counts.
-        var preferredFirst = WithoutSmallest(planning.Snapshot, [.. WorkerCopies.GetShards(planning.Snapshot, worker)])
+        var preferredFirst = ListMovableShards(planning, worker)
             .OrderByDescending(shard => SpareWorkerDecider.HasSpareAfterMove(planning.Context, shard))
-            .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
+            .ThenByDescending(shard => ReplicaSize.GetHighestBytes(planning.Snapshot, shard))
             .ThenByDescending(shard => IsFollower(worker, shard));
         return TakeUntilDiskHasRoom(planning, worker, preferredFirst);
     }
@@ -119,11 +119,21 @@ internal sealed class DiskChecker : WorkerChecker
     }
 
     // A worker ignores an empty list, and so never frees its last shard. That must not be a large one.
-    private static IEnumerable<Shard> WithoutSmallest(PlacementSnapshot snapshot, Shard[] shards)
+    // So the smallest stays, unless it frees enough by itself.
+    private static IEnumerable<Shard> ListMovableShards(MovePlanning planning, Worker worker)
     {
-        var sizes = Array.ConvertAll(shards, shard => ReplicaSize.GetReportedBytes(snapshot, shard));
-        var smallest = sizes.Distinct().Skip(1).Any() ? shards[Array.IndexOf(sizes, sizes.Min())] : null;
-        return shards.Where(shard => shard.Id != smallest?.Id);
+        Shard[] shards = [.. WorkerCopies.GetShards(planning.Snapshot, worker)];
+        var sizes = Array.ConvertAll(shards, shard => ReplicaSize.GetHighestBytes(planning.Snapshot, shard));
+        if (!sizes.Distinct().Skip(1).Any())
+        {
+            return shards;
+        }
+
+        var smallest = shards[Array.IndexOf(sizes, sizes.Min())];
+        var remaining = worker.Load.DiskMilliPercent - planning.Context.InFlight.Disks.GetMilliPercent(worker, smallest);
+        return remaining < planning.Snapshot.Settings.DiskHighWaterMilliPercent
+            ? shards
+            : shards.Where(shard => shard.Id != smallest.Id);
     }
 
     private static bool IsFollower(Worker worker, Shard shard) => shard.LeaderId != worker.Id;

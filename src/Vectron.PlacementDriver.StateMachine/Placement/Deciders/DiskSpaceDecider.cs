@@ -16,9 +16,6 @@ namespace Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 internal sealed partial class DiskSpaceDecider : IDecider
 {
     private const int BalancingMarginMilliPercent = 5_000;
-
-    // On a real worker, a vector takes up to about four times its own bytes.
-    private const int MaxPlausibleOverhead = 4;
     private const int WholeDiskMilliPercent = 100_000;
 
     /// <inheritdoc/>
@@ -47,7 +44,7 @@ internal sealed partial class DiskSpaceDecider : IDecider
             return Verdict.No;
         }
 
-        if (WouldOverflow(context, request.Worker, request.Shard!))
+        if (WouldOverflow(context, request.Worker, request.Shard!, kind))
         {
             return Verdict.No;
         }
@@ -95,16 +92,24 @@ internal sealed partial class DiskSpaceDecider : IDecider
     }
 
     // A full disk ends a worker, so this holds even for a move that has no other to wait for.
-    private static bool WouldOverflow(PlacementContext context, Worker worker, Shard shard)
+    // A shard that lacks a replica cannot wait on a mere estimate.
+    private static bool WouldOverflow(PlacementContext context, Worker worker, Shard shard, MoveKind kind)
     {
-        if (context.State.FeatureLevel < Level14.DiskEstimates)
+        if (context.State.FeatureLevel < Level14.DiskEstimates || !IsDiskSizeKnown(worker) || MoveCounts.IsRepair(kind))
         {
             return false;
         }
 
         // The estimate is the slower test.
-        return Overflows(MaxPlausibleOverhead * GetReportedBytes(context, worker, shard))
-            && Overflows(context.InFlight.Disks.GetSize(shard).EstimatedBytes);
+        if (!Overflows(DiskEstimator.MaxPlausibleOverhead * ReplicaSize.GetHighestBytes(context.State, shard)))
+        {
+            return false;
+        }
+
+        // The shard's workers may hold the same other files as the target. Balancing does not take that chance.
+        var disks = context.InFlight.Disks;
+        var otherBytes = kind == MoveKind.Rebalance ? 0 : disks.GetOtherBytes(worker);
+        return Overflows(disks.GetSize(shard).EstimatedBytes - otherBytes);
 
         bool Overflows(long bytes) => GetMilliPercentAfterAdding(worker, bytes) >= WholeDiskMilliPercent;
     }
