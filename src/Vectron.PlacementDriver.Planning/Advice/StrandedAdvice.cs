@@ -2,7 +2,9 @@ using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.Planning.Advice;
 
-/// <summary>Says what to do about replicas that run, but have not served for as long as a dead one is awaited.</summary>
+/// <summary>
+/// Says what to do about replicas that run, but have not served for as long as a dead one is awaited.
+/// </summary>
 internal static class StrandedAdvice
 {
     /// <summary>The steps, from the least harmful to the most, with one replica as their example.</summary>

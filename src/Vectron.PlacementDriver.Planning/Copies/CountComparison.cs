@@ -57,7 +57,8 @@ public sealed class CountComparison
         // Most shards agree, and then need no closer look.
         var stored = shard.CountDifference;
         var first = reports.First();
-        if (stored is null && !unequalRounds.ContainsKey(shard.Id) && reports.All(each => each.Vectors == first.Vectors))
+        var wasEqual = stored is null && !unequalRounds.ContainsKey(shard.Id);
+        if (wasEqual && reports.All(each => each.Vectors == first.Vectors))
         {
             return null;
         }

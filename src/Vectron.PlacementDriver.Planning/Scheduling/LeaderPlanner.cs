@@ -122,9 +122,10 @@ public static class LeaderPlanner
         return nextLeaderId;
     }
 
-    // Starting a transfer asks more of a worker than keeping a pending one, for which CanLead is enough. A damaged leader
-    // holds up the drains of the others, so it hands over even to one of those.
-    private static bool CanStartTransferTo(PlacementSnapshot snapshot, Shard shard, ulong workerId, bool mustStepDown) =>
+    // Starting a transfer asks more of a worker than keeping a pending one, for which CanLead is enough. A damaged
+    // leader holds up the drains of the others, so it hands over even to one of those.
+    private static bool CanStartTransferTo(
+        PlacementSnapshot snapshot, Shard shard, ulong workerId, bool mustStepDown) =>
         CanLead(snapshot, shard, workerId)
         && snapshot.Workers[workerId] is { IsInMaintenance: false, HasJustRestarted: false } worker
         && (mustStepDown || !worker.IsDraining);

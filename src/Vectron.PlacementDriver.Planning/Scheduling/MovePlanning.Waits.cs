@@ -101,8 +101,8 @@ internal sealed partial class MovePlanning
         return null;
     }
 
-    // A new voter beside a replica that is outside its group would stop the shard until it has its copy. A learner would
-    // not, and a stranded source is removed first, but not unasked. The removal of a dead source never waits.
+    // A new voter beside a replica that is outside its group would stop the shard until it has its copy. A learner
+    // would not, and a stranded source is removed first, but not unasked. The removal of a dead source never waits.
     private ulong FindAwaitedOutsider(Shard shard, ulong sourceId, bool isUnasked)
     {
         if (shard.Outsiders is null)

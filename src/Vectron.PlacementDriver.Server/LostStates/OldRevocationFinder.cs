@@ -57,7 +57,9 @@ internal sealed partial class OldRevocationFinder(
         return scan.RunAsync(maxAge, directory => Scan(directory, cluster, includesOtherClusters: isEmpty));
     }
 
-    /// <summary>Whether a change waits for the scan. A cluster in use waits only once for a folder that hangs.</summary>
+    /// <summary>
+    /// Whether a change waits for the scan. A cluster in use waits only once for a folder that hangs.
+    /// </summary>
     public bool IsWorthWaiting(PlacementSnapshot state) => !wasSlow || LostState.IsPossible(state);
 
     /// <summary>Warns that a change could not wait for the scan.</summary>

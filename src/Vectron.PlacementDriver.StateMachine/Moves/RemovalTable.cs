@@ -79,7 +79,9 @@ internal static class RemovalTable
     // The rows below would keep it for good: no repair starts beside a move, or in a shard with a voter too many.
     private static bool HoldsUpRepair(in Replica added) =>
         added.State.FeatureLevel >= Level14.PromptRollBacks
-        && (added.IsDead || added.IsStranded || added.State.GetReplicas(added.Shard).Any(static replica => replica.IsOutvoted))
+        && (added.IsDead
+            || added.IsStranded
+            || added.State.GetReplicas(added.Shard).Any(static replica => replica.IsOutvoted))
         && !CopyDamage.IsDisputed(added)
         && HasProvenOthers(added, atLeast: 1);
 

@@ -11,8 +11,9 @@ using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 namespace Vectron.PlacementDriver.StateMachine.Moves;
 
 /// <summary>
-/// Finds moves that should give up their target before the removal. Either the source must stay after all, or the target
-/// is outvoted, draining, forbidden or lost. To finish such a move would give up a sound replica for a worse one.
+/// Finds moves that should give up their target before the removal. Either the source must stay after all, or the
+/// target is outvoted, draining, forbidden or lost. To finish such a move would give up a sound replica for a worse
+/// one.
 /// </summary>
 internal static class UnwantedTargets
 {

@@ -14,7 +14,9 @@ public sealed record CopyRepair(ulong WorkerId)
     /// <summary>True if the operator gives up what only this copy holds; otherwise null.</summary>
     public bool? AcceptsLoss { get; init; }
 
-    /// <summary>True if the operator asks for no repair, and only lets other moves remove the copy; else null.</summary>
+    /// <summary>
+    /// True if the operator asks for no repair, and only lets other moves remove the copy; else null.
+    /// </summary>
     [SinceLevel(Level14.KeptDisputes)]
     public bool? OnlyAcceptsLoss { get; init; }
 

@@ -48,7 +48,9 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
         return CommandOutcome.Accepted();
     }
 
-    /// <summary>Withdraws the preferences for a suspect worker. Each attempt to reach it holds a shard's writes.</summary>
+    /// <summary>
+    /// Withdraws the preferences for a suspect worker. Each attempt to reach it holds a shard's writes.
+    /// </summary>
     internal static void WithdrawAllFor(PlacementDraft draft, Worker worker)
     {
         if (draft.FeatureLevel < Level14.WithdrawnPreferences || draft.Freeze is not null)

@@ -126,7 +126,8 @@ public sealed class DisputedCopyTests
         scenario.Dispute(Disputed);
         var planning = new MovePlanning(scenario.State with { FeatureLevel = level }, enforcesMoveLimits: true);
 
-        planning.AddReplicaOrWait(scenario.Shard, MoveKind.Rebalance, Disputed, CodedMessage.Empty).Should().NotBeNull();
+        planning.AddReplicaOrWait(scenario.Shard, MoveKind.Rebalance, Disputed, CodedMessage.Empty)
+            .Should().NotBeNull();
     }
 
     [Fact]

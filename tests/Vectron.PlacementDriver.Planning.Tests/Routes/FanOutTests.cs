@@ -4,7 +4,9 @@ using Vectron.PlacementDriver.StateMachine.Copies;
 
 namespace Vectron.PlacementDriver.Planning.Tests.Routes;
 
-/// <summary>A fan-out search reads all of a worker's shards, so one outvoted copy takes it out of every route.</summary>
+/// <summary>
+/// A fan-out search reads all of a worker's shards, so one outvoted copy takes it out of every route.
+/// </summary>
 public sealed class FanOutTests
 {
     private readonly RepairScenario scenario = new(spareCount: 0, shardCount: 4);
@@ -50,7 +52,8 @@ public sealed class FanOutTests
     public void Confirmation_BringsTheWorkerBack()
     {
         scenario.Mark(scenario.Follower);
-        CheckedShard[] shards = [.. scenario.State.Shards.Values.Select(shard => new CheckedShard(shard.Id, shard.Epoch))];
+        CheckedShard[] shards =
+            [.. scenario.State.Shards.Values.Select(shard => new CheckedShard(shard.Id, shard.Epoch))];
         scenario.Scrub();
 
         scenario.Cluster.Apply(new ConfirmCopies(scenario.Follower, scenario.State.Revision, [.. shards]));

@@ -21,7 +21,8 @@ public sealed class DiskEstimateTests
 
     public DiskEstimateTests()
     {
-        var (cluster, _) = MoveTestCluster.CreateWithRejoin(3, MoveTestCluster.Settings with { ShardsPerCollection = 2 });
+        var settings = MoveTestCluster.Settings with { ShardsPerCollection = 2 };
+        var (cluster, _) = MoveTestCluster.CreateWithRejoin(3, settings);
         cluster.SendHeartbeat(cluster.Register(4, "", MoveTestCluster.Rejoin).Id);
         ShardLoad[] loads = [new(1, 30 * VectorsPerGiB, 0), new(2, VectorsPerGiB, 0)];
         state = WithDisk(WithDisk(WithDisk(cluster.Current, 1, 62, loads), 2, 80, loads), 3, 93, loads);

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
 

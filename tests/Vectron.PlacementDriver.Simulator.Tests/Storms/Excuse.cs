@@ -9,7 +9,9 @@ internal enum Excuse
     /// <summary>No majority of right copies could be read, so no scrub or count could tell which is right.</summary>
     SharedLoss,
 
-    /// <summary>Each worker that could serve a shard had a damaged copy of another, which a fan-out reads too.</summary>
+    /// <summary>
+    /// Each worker that could serve a shard had a damaged copy of another, which a fan-out reads too.
+    /// </summary>
     NoSoundWorker,
 
     /// <summary>A replica lagged so little that its indexes could not tell whether it needed a snapshot.</summary>

@@ -104,8 +104,8 @@ internal sealed class OpenWork
 
     /// <summary>Whether balancing tries a worker with a closed port again, and has not done so for too long.</summary>
     public bool IsNewTryAtClosedPort(ShardMove? move) =>
-        move is { Kind: MoveKind.Rebalance }
-        && storm.FindProcess(move.TargetId) is { Worker.IsIsolated: true }
+        move is { Kind: MoveKind.Rebalance } or { IsRollBack: true }
+        && storm.FindProcess(move.IsRollBack ? move.SourceId : move.TargetId) is { Worker.IsIsolated: true }
         && storm.State.ClockUnixMs - move.StartedUnixMs
             < storm.State.Settings.EffectiveDownAfterMs + RebootTime.TotalMilliseconds;
 

@@ -20,6 +20,8 @@ internal sealed record Storm
     /// <summary>The faults, of which each waits for the one before it.</summary>
     public ImmutableArray<AimedFault> Faults { get; init; } = [];
 
-    /// <summary>The cluster's feature level; null for the newest. A lower one shows what the last release decided.</summary>
+    /// <summary>
+    /// The cluster's feature level; null for the newest. A lower one shows what the last release decided.
+    /// </summary>
     public int? FeatureLevel { get; init; }
 }

@@ -59,6 +59,7 @@ internal static class RouteInvariant
 
     private static bool CanServeRequests(PlacementSnapshot state, Shard shard, ulong workerId) => IsServingAndCredible(state, shard, workerId)
         && shard.Move?.TargetId != workerId
-        && state.GetReplica(shard, workerId) is { TakesPart: true, IsBehind: false, IsLeaving: false, HasOutlyingCount: false }
+        && state.GetReplica(shard, workerId)
+                is { TakesPart: true, IsBehind: false, IsLeaving: false, HasOutlyingCount: false }
         && state.Workers[workerId].HungShards?.Contains(shard.Id) != true;
 }

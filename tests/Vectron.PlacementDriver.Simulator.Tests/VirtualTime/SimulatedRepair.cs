@@ -36,7 +36,9 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
         }
     }
 
-    /// <summary>Runs the <c>repair --shard --worker --accept-loss</c> that a finding names, if the source allows it.</summary>
+    /// <summary>
+    /// Runs the <c>repair --shard --worker --accept-loss</c> that a finding names, if the source allows it.
+    /// </summary>
     public void GiveUpIfNamed(string advice)
     {
         foreach (Match match in AcceptLoss().Matches(advice))

@@ -53,7 +53,8 @@ public sealed class CountComparisonTests
         var replicas = cluster.Current.GetReplicas(cluster.Shard(1));
         replicas.Where(CopyDamage.IsDamaged).Select(replica => replica.WorkerId).Should().Equal(1);
         replicas.Where(CopyDamage.IsDisputed).Should().HaveCount(isDisputed ? 1 : 0);
-        ShardRouter.GetRoute(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id).Should().Equal(2, 3);
+        ShardRouter.GetRoute(cluster.Current, cluster.Shard(1)).Targets.Select(worker => worker.Id)
+            .Should().Equal(2, 3);
 
         Compare((9, count), (9, count), (10, 601)).Should().BeEmpty("a second copy can lose the same vectors");
         Compare((10, 601), (10, 601), (10, 601));

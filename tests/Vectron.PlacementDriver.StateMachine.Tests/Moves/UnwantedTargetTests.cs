@@ -108,7 +108,8 @@ public sealed class UnwantedTargetTests
     [Theory]
     [InlineData("", true)]
     [InlineData("other", false)]
-    public void SilentTarget_IsAwaited_IfTheOtherWorkerIsAWorsePlace_OrTheTargetCannotReturn(string zone, bool canReturn)
+    public void SilentTarget_IsAwaited_IfTheOtherWorkerIsAWorsePlace_OrTheTargetCannotReturn(
+        string zone, bool canReturn)
     {
         AddWorker(5, zone);
         cluster.Register(4, "new", canReturn ? MoveTestCluster.Rejoin : [WorkerCapability.FullSnapshots]);

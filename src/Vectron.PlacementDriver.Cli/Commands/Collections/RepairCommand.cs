@@ -87,7 +87,9 @@ internal static class RepairCommand
         var refusedCount = plan.Repairs.Count(repair => repair.Refusal is not null);
         var givenUpCount = plan.Requested.Count(repair => repair.Refusal is not null);
         var givenUp = givenUpCount > 0 ? $", but the loss is accepted in {givenUpCount}" : "";
-        return refusedCount > 0 ? $". {Plural.Of(refusedCount, "shard")} cannot be repaired or checked now{givenUp}" : "";
+        return refusedCount > 0
+            ? $". {Plural.Of(refusedCount, "shard")} cannot be repaired or checked now{givenUp}"
+            : "";
     }
 
     private static string DescribeSoundScope(RepairScope scope, int shardCount)

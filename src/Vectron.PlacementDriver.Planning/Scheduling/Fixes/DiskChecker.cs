@@ -130,8 +130,8 @@ internal sealed class DiskChecker : WorkerChecker
         }
 
         var smallest = shards[Array.IndexOf(sizes, sizes.Min())];
-        var remaining = worker.Load.DiskMilliPercent - planning.Context.InFlight.Disks.GetMilliPercent(worker, smallest);
-        return remaining < planning.Snapshot.Settings.DiskHighWaterMilliPercent
+        var freed = planning.Context.InFlight.Disks.GetMilliPercent(worker, smallest);
+        return worker.Load.DiskMilliPercent - freed < planning.Snapshot.Settings.DiskHighWaterMilliPercent
             ? shards
             : shards.Where(shard => shard.Id != smallest.Id);
     }
@@ -166,7 +166,8 @@ internal sealed class DiskChecker : WorkerChecker
         }
 
         bool IsPlannedToLeave(Shard shard) =>
-            planning.IsPlanned(shard) && planning.Moves.FindLast(move => move.ShardId == shard.Id)!.SourceId == worker.Id;
+            planning.IsPlanned(shard)
+            && planning.Moves.FindLast(move => move.ShardId == shard.Id)!.SourceId == worker.Id;
     }
 
     // Such a move frees no space until its shard has a majority again, which may never happen.
