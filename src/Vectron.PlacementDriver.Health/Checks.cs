@@ -58,6 +58,8 @@ public static class Checks
     public static readonly CheckDefinition Copies = Add(new("copies", Harmless) { IsAboutSetup = true });
     public static readonly CheckDefinition CopiesDiffer = Add(new("copies-differ", CanFailCalls));
     public static readonly CheckDefinition CountsDiffer = Add(new("counts-differ", CanFailCalls));
+    public static readonly CheckDefinition CountsWrong = Add(new("counts-wrong", Harmless));
+    public static readonly CheckDefinition CopiesWithoutSplit = Add(new("copies-without-split", CanFailCalls));
     public static readonly CheckDefinition CopiesRepairing = Add(new("copies-repairing", Harmless));
     public static readonly CheckDefinition CopiesUnproven = Add(new("copies-unproven", Harmless));
     public static readonly CheckDefinition ShardsEmpty = Add(new("shards-empty", CanFailCalls));

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.StateMachine.Moves;
-using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
 namespace Vectron.PlacementDriver.Planning.Answers;

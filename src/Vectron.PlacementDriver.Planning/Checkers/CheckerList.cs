@@ -26,6 +26,8 @@ internal static class CheckerList
         new PoorIndexChecker(),
         new DifferingCopyChecker(),
         new UnequalCountChecker(),
+        new ZeroCountChecker(),
+        new SplitLogChecker(),
         new SilentWorkerChecker(),
         new RetiredWorkerChecker(),
         new JoiningWorkerChecker(),

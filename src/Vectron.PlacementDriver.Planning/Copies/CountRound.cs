@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Shards;
-using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
 namespace Vectron.PlacementDriver.Planning.Copies;

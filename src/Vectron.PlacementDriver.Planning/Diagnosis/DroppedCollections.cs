@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Validation;
@@ -7,8 +8,8 @@ using Vectron.PlacementDriver.TextFormats;
 namespace Vectron.PlacementDriver.Planning.Diagnosis;
 
 /// <summary>
-/// Recognizes a restored collection that was probably deleted after the backup. Its workers have dropped the shards,
-/// and cannot start them again, not even after a restart.
+/// Recognizes a restored collection that was probably deleted or split after the backup. Its workers have dropped the
+/// shards, and cannot start them again, not even after a restart.
 /// </summary>
 internal static class DroppedCollections
 {
@@ -22,6 +23,12 @@ internal static class DroppedCollections
         }
 
         string[] names = [.. shardIds.Select(id => state.Shards[id].Collection).Distinct()];
+        if (state.Freeze is { } freeze
+            && names.Intersect(ReplacedCollections.Find(state, state.Shards.Values, freeze)).ToArray() is [_, ..] split)
+        {
+            return (DescribeSplit(split), split.Length == names.Length);
+        }
+
         string[] dropped =
             [.. names.Where(name => state.FindCollection(name) is { } each && IsDropped(state, each, restore))];
         if (dropped.Length == 0)
@@ -29,12 +36,18 @@ internal static class DroppedCollections
             return null;
         }
 
-        var others = dropped.Length == 1 ? "" : $" and {Plural.Of(dropped.Length - 1, "other collection")}";
-        var text = $"running workers lack the shards of {QuotedText.Whole(dropped[0])}{others}. A restore cannot bring "
+        var text = $"running workers lack the shards of {Name(dropped)}. A restore cannot bring "
             + "back a collection that was deleted after the backup, because workers cannot start a shard that they "
             + "have dropped: see docs/reference/disasters.md#a-deleted-collection";
         return (text, dropped.Length == names.Length);
     }
+
+    private static string DescribeSplit(string[] names) =>
+        $"the workers seem to have split {Name(names)} after the backup, so only shards that this state lacks have "
+        + "the vectors. Do not force the freeze to end. Restore a newer backup from the nodes' backup folders";
+
+    private static string Name(string[] names) => QuotedText.Whole(names[0])
+        + (names.Length == 1 ? "" : $" and {Plural.Of(names.Length - 1, "other collection")}");
 
     private static Restore? FindLastRestore(PlacementSnapshot state)
     {

@@ -18,7 +18,7 @@ internal static class OpeningReplicas
     /// <summary>Whether a replica is probably still opening.</summary>
     public static bool Include(Replica replica)
     {
-        if (replica is not { IsLive: true, IsCatchingUp: false, OutsideSinceUnixMs: { } outsideSinceUnixMs })
+        if (replica is not { IsLive: true, IsCatchingUp: false, OutsideSinceUnixMs: not null })
         {
             return false;
         }
@@ -35,8 +35,7 @@ internal static class OpeningReplicas
         }
 
         // A replica that lost its leader later than just after the restart had already been open.
-        var uptimeWhenLeftOutMs = outsideSinceUnixMs - replica.Worker!.RegisteredUnixMs;
-        return uptimeWhenLeftOutMs <= replica.State.Settings.UnhealthyAfterMs;
+        return replica.IsOutsideSinceRestart;
     }
 
     /// <summary>Whether a shard has a majority only once its opening replicas are open.</summary>

@@ -57,7 +57,8 @@ public static class SplitGoal
         return pending with
         {
             Verdict = needsOperator ? GoalVerdict.NeedsOperator : GoalVerdict.Pending,
-            Reason = obstacles[0]?.ToString() ?? "the split begins soon, unless a node is short of memory",
+            Reason = obstacles[0]?.ToString()
+                ?? "the split begins once urgent moves have begun, unless a node is short of memory",
             ShardIdsToScrub = obstacles[0]?.Code == MessageCode.ReplicaMightLackVectors && !needsOperator
                 ? [request.Origins[0]]
                 : [.. ReshapePlanner.FindOriginsToScrub(state, starts)],
@@ -71,6 +72,8 @@ public static class SplitGoal
             MessageCode.ReplicaMightLackVectors => SplitGuards.FindDamage(state, state.Shards[originId]) is not null,
             MessageCode.SplitOfDamagedShard or MessageCode.SplitNeedsFanOut or MessageCode.TooManyShards => true,
             MessageCode.WorkerCannotSplit or MessageCode.DisksTooFullToSplit or MessageCode.DeciderListFull => true,
+            MessageCode.DisksMayBeTooFullToSplit or MessageCode.SplitOverfillsSearchList => true,
+            MessageCode.CountsOfZeroDoubted => true,
             _ => false,
         };
 }

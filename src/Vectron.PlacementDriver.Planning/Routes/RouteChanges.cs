@@ -64,7 +64,7 @@ public static class RouteChanges
             affectedIds.Add(shard!.Id);
         }
 
-        affectedIds.AddRange(FanOut.FindAffectedShardIds(after, changes));
+        affectedIds.AddRange(FanOutRoutes.FindAffectedShardIds(after, changes));
         foreach (var (previous, current) in changes.Workers)
         {
             if (MayAffectRoutes(previous, current))

@@ -23,7 +23,7 @@ internal static class RouteRanking
         var leader = snapshot.FindWorker(shard.LeaderId);
         var isBestRanked = leader is not null
             && RouteRank.Of(snapshot.GetReplica(shard, leader)) == default
-            && !FanOut.ReachesOutvotedCopy(snapshot, shard, leader);
+            && !FanOutRoutes.ReachesOutvotedCopy(snapshot, shard, leader);
         return isBestRanked ? leader : null;
     }
 
@@ -54,7 +54,7 @@ internal static class RouteRanking
 
         var tied = bestReplicas.DrainToImmutable();
         var fullest = shard.Scrub?.Differences is null ? tied : KeepFullestCopies(snapshot, shard, tied);
-        return FanOut.KeepSound(snapshot, shard, fullest);
+        return FanOutRoutes.KeepSound(snapshot, shard, fullest);
     }
 
     private static ImmutableArray<Worker> KeepFullestCopies(

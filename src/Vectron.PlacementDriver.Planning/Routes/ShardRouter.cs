@@ -150,7 +150,7 @@ public static class ShardRouter
         bool MayAnswerSearches(Worker worker)
         {
             if (!SearchCopies.IsRoutable(snapshot, shard, worker)
-                || FanOut.ReachesOutvotedCopy(snapshot, shard, worker)
+                || FanOutRoutes.ReachesOutvotedCopy(snapshot, shard, worker)
                 || DotRule.WouldRankWrongly(snapshot, shard.Collection, worker))
             {
                 return false;

@@ -63,7 +63,7 @@ public static class LeaderPlanner
     {
         var shards = leader.Shards
             .Select(id => snapshot.Shards[id])
-            .Where(shard => shard.LeaderId == leader.Id && !shard.Retiring && shard.Move is null)
+            .Where(shard => shard.LeaderId == leader.Id && shard is { Retiring: false, Move: null, ReshapeId: 0 })
             .OrderByDescending(shard => shardLoads.GetMilliQueryRate(shard.Id))
             .ThenBy(shard => shard.Id)
             .ToArray();

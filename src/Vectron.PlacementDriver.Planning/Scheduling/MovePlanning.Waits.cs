@@ -116,7 +116,7 @@ internal sealed partial class MovePlanning
             return source.IsLive && isUnasked ? sourceId : 0;
         }
 
-        return source.StaysOutside && !Learners.CanGroupTakeOne(Snapshot, shard)
+        return source is { StaysOutside: true, LoopsWhileDraining: false } && !Learners.CanGroupTakeOne(Snapshot, shard)
             ? sourceId
             : shard.Replicas.FirstOrDefault(id => Snapshot.GetReplica(shard, id) is { IsLive: true, IsAbsent: true });
     }

@@ -7,10 +7,12 @@ using Vectron.PlacementDriver.Planning.Scheduling.Fixes;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
@@ -47,9 +49,20 @@ public static class ChangeWarnings
             UndrainWorker undrain => WarnAboutUndrain(after, undrain.WorkerId),
             SetCollectionPlacement placement => WarnAboutPlacement(before, after, placement.Name, cancellationToken),
             CreateCollection creation => WarnAboutCreation(after, creation.Name),
+            SplitCollection split => WarnAboutSplit(after, split.Name),
             _ => [],
         };
         return [.. warnings];
+    }
+
+    private static IEnumerable<string> WarnAboutSplit(PlacementSnapshot after, string name)
+    {
+        ulong[] workerIds = [.. after.Workers.Values.Where(SearchCopies.MissesSuccessors).Select(worker => worker.Id)];
+        if (workerIds.Length > 0 && after.Collections[name].Split is not null)
+        {
+            yield return $"Search-only {Wording.FormatWorkers(workerIds)} will get none of the copied vectors, and "
+                + $"will leave the routes of {QuotedText.Whole(name)} when the copying begins.";
+        }
     }
 
     private static List<string> WarnAboutDrain(

@@ -160,12 +160,19 @@ internal sealed class MoveScheduler(
 
     private Command? PlanEverything(PlacementSnapshot snapshot)
     {
+        if (PlanRequestedSplits(snapshot) is { } splits)
+        {
+            return MovePlanner.PlanUrgentMoves(snapshot) is [_, ..] moves ? new StartMoves(moves) : splits;
+        }
+
         var isLoadPlanDue = lastLoadPlanTimestamp is not { } last || time.GetElapsedTime(last) >= LoadPlanInterval;
         if (isLoadPlanDue)
         {
             lastLoadPlanTimestamp = time.GetTimestamp();
             var loads = LoadMap.Of(snapshot);
-            var command = PlanMoves(snapshot, loads) ?? PlanReshapesOrLeaders(snapshot, loads);
+            var command = PlanMoves(snapshot, loads)
+                ?? (Command?)PlanReshapes(snapshot, loads)
+                ?? PlanLeaders(snapshot, loads);
             areLoadsBalanced = command is null;
             return command;
         }
@@ -180,15 +187,21 @@ internal sealed class MoveScheduler(
         return moves.IsEmpty ? null : new StartMoves(moves);
     }
 
-    private Command? PlanReshapesOrLeaders(PlacementSnapshot snapshot, LoadMap loads)
+    // Balancing can go on for hours, so these come before it. Without loads, no threshold asks for anything.
+    private StartReshapes? PlanRequestedSplits(PlacementSnapshot snapshot) =>
+        snapshot.Collections.Values.Any(collection => collection.Split is not null)
+            ? PlanReshapes(snapshot, LoadMap.None)
+            : null;
+
+    private StartReshapes? PlanReshapes(PlacementSnapshot snapshot, LoadMap loads)
     {
         var reshapes = ReshapePlanner.Plan(snapshot, loads, allowsSplits: growth.AllowsGrowth);
-        if (!reshapes.IsEmpty)
-        {
-            var takesBackups = options?.BackupDirectory is not null;
-            return new StartReshapes(reshapes) { TakesBackups = takesBackups ? true : null };
-        }
+        var takesBackups = options?.BackupDirectory is not null;
+        return reshapes.IsEmpty ? null : new StartReshapes(reshapes) { TakesBackups = takesBackups ? true : null };
+    }
 
+    private static PreferLeaders? PlanLeaders(PlacementSnapshot snapshot, LoadMap loads)
+    {
         var preferredLeaders = LeaderPlanner.Plan(snapshot, loads);
         return preferredLeaders.IsEmpty ? null : new PreferLeaders(preferredLeaders);
     }

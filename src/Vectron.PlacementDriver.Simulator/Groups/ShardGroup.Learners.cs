@@ -36,7 +36,7 @@ internal sealed partial class ShardGroup
             return new(IsCommitted: false);
         }
 
-        var isEmpty = replicas.GetValueOrDefault(nodeId) is not { HasEverHadCopy: true };
+        var isEmpty = WriteCount > 0 && replicas.GetValueOrDefault(nodeId) is not { HasEverHadCopy: true };
         var problem = isEmpty || WasKnownDown(nodeId, GetRequestTime(epoch, now))
             ? $"shard {shardId} promoted learner {nodeId}, which was down or had no copy"
             : null;

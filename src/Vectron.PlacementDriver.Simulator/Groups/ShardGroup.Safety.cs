@@ -101,7 +101,8 @@ internal sealed partial class ShardGroup
             return replica.HasEverHadCopy && !WasKnownDown(memberId, requestedAt);
         }
 
-        if (IsComplete(memberId))
+        // The first copy of an unwritten shard is in no way worse than a complete one.
+        if (IsComplete(memberId) || (WriteCount == 0 && !replica.HasEverHadCopy))
         {
             return true;
         }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -11,7 +10,7 @@ public static partial class AssignmentListSize
     /// <summary>Finds a healthy search-only worker whose list would become too long with a new collection.</summary>
     /// <returns>The worker; null if there is none, or the list has room.</returns>
     internal static Worker? FindSearchOnlyWorkerOverLimit(
-        PlacementDraft state, string collection, ImmutableArray<ReplicaSet> replicaSets)
+        IPlacementState state, string collection, IEnumerable<ImmutableArray<ulong>> replicaSets)
     {
         var worker = state.AllWorkers.FirstOrDefault(each => each is { IsSearchOnly: true, Healthy: true });
         if (worker is null)
@@ -19,13 +18,13 @@ public static partial class AssignmentListSize
             return null;
         }
 
-        var addedBytes = replicaSets.Sum(set => EstimateSearchOnlyEntry(collection, set.Replicas));
+        var addedBytes = replicaSets.Sum(replicas => EstimateSearchOnlyEntry(collection, replicas));
         return HasSearchOnlyListRoom(state, addedBytes) ? null : worker;
     }
 
     /// <summary>Whether the list stays within <see cref="MaxBytes"/> if it grows by so many bytes.</summary>
-    internal static bool HasSearchOnlyListRoom(PlacementDraft state, long addedBytes) =>
-        state.FeatureLevel < Level12.AnswerLimits || state.AssignmentBytes.OfSearchOnly + addedBytes <= MaxBytes;
+    internal static bool HasSearchOnlyListRoom(IPlacementState state, long addedBytes) =>
+        state.FeatureLevel < Level12.AnswerLimits || state.GetSearchOnlyListBytes() + addedBytes <= MaxBytes;
 
     /// <summary>An upper bound for a shard's entry, which has neither addresses nor node ids.</summary>
     internal static long EstimateSearchOnlyEntry(string collection, ImmutableArray<ulong> replicas) =>

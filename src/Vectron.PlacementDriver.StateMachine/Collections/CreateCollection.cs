@@ -209,7 +209,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return null;
         }
 
-        if (AssignmentListSize.FindSearchOnlyWorkerOverLimit(draft, Name, replicaSets) is { } searchOnly)
+        var replicas = replicaSets.Select(set => set.Replicas);
+        if (AssignmentListSize.FindSearchOnlyWorkerOverLimit(draft, Name, replicas) is { } searchOnly)
         {
             return MessageCode.SearchOnlyListFull.With(Name, searchOnly.Id, draft.ShardCount);
         }

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Copies;
@@ -25,8 +27,26 @@ internal static class SearchCopies
     public static bool IsRoutable(IPlacementState state, Shard shard, Worker worker) =>
         worker is { IsServing: true, IsDraining: false, MayBeStoppedForMaintenance: false }
         && !SearchOnlyChecks.IsAwaited(state, worker)
+        && !(shard.ReshapeId != 0 && MissesSuccessors(worker))
         && !state.GetReplica(shard, worker).IsMarked
         && state.CopyRules.CanSearchCopyBeComplete(state, shard, worker);
+
+    /// <summary>Whether a worker only searches, and gets none of the vectors that a split or merge copies.</summary>
+    public static bool MissesSuccessors(Worker worker) =>
+        worker.IsSearchOnly && !worker.Capabilities.Contains(WorkerCapability.Backfill);
+
+    /// <summary>Stops counting the copies of former successors, which lower levels took for unwritten.</summary>
+    public static void ForgetCopiesOfSuccessors(PlacementDraft draft)
+    {
+        foreach (var id in draft.ShardIds)
+        {
+            var shard = draft.FindShard(id)!;
+            if (shard.SearchCopies is { IsEmpty: false } && SplitLog.IsSuccessor(shard))
+            {
+                draft.Put(shard with { SearchCopies = [] });
+            }
+        }
+    }
 
     /// <summary>Whether a search-only worker's copy counts as complete: it can have received all writes.</summary>
     public static bool CanBeComplete(IPlacementState state, Shard shard, Worker worker)
@@ -100,6 +120,12 @@ internal static class SearchCopies
 
     private static bool ShowsShardIsUnwritten(PlacementDraft draft, Worker sender, Shard shard)
     {
+        // A search-only worker learns of a forming shard only once that is full.
+        if (shard.IsForming && draft.FeatureLevel >= Level14.EmptySearchCopies)
+        {
+            return false;
+        }
+
         // The sender must have run the shard since its creation, because a restarted replica also reports no writes.
         var replica = draft.GetReplica(shard, sender);
         var hasSeenNoWrite = replica is { IsInitialMember: true, AppliedIndex: 0, HasWorkerRunSinceCreation: true };

@@ -345,6 +345,11 @@ internal static class Level1Messages
     /// <summary>Whether a history text says that a move, a split or a merge was completed.</summary>
     public static bool SaysCompleted(string text) => text.Contains(" completed after ", StringComparison.Ordinal);
 
+    /// <summary>Whether a text is the reason for a split or merge.</summary>
+    public static bool SaysReshaped(string text) =>
+        text.EndsWith(" are the limit", StringComparison.Ordinal)
+        || text.Contains(" are merged; ", StringComparison.Ordinal);
+
     // Puts a value in single quotes, escapes its control characters, and cuts a long value short with "...".
     private static string Quote(string value)
     {

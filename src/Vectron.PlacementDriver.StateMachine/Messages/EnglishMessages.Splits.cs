@@ -35,6 +35,23 @@ internal static partial class EnglishMessages
         (MessageCode.SealedCopiesUnequal, "the copies of shard {0} have not all reported the same count and index"),
         (MessageCode.SuccessorUncounted, "the leader of shard {0} has not reported its number of vectors"),
         (MessageCode.SuccessorsDoNotAddUp, "the new shards have {0:vector}, but the old ones have {1}"),
+        (MessageCode.DisksMayBeTooFullToSplit, "by an estimate, the disks of these workers cannot hold both the old "
+            + "and the new shards: {0}. Give them larger disks, or add --force"),
+        (MessageCode.SplitOverfillsSearchList, "the search-only worker {0} is assigned all of the cluster's {1:shard}, "
+            + "and more would make its list exceed the 4 MiB that workers accept. "
+            + "Delete collections, or stop the search-only workers"),
+        (MessageCode.CountsOfZeroDoubted, "the workers count no vectors in shard {0}, although it had some. Unless all "
+            + "were deleted since, the counts are wrong, and a split or merge would lose the vectors. Check change 20"),
+        (MessageCode.SealAwaitsWorker, "worker {0} has not shown that its replicas have caught up"),
+        (MessageCode.SealAwaitsRoutes, "cached routes may still name a search-only worker"),
+
+        // What a shard needs after a split.
+        (MessageCode.WorkersWithoutSplit, "without the capability 'split', which a shard needs after a split or merge"),
+        (MessageCode.DeciderKnowsLog, "worker {0} knows all commands in the log of shard {1}"),
+        (MessageCode.ShardNeedsSplit, "worker {0} lacks the capability 'split', "
+            + "so it would skip what a split or merge has put into the log of shard {1}"),
+        (MessageCode.RegistrationWithoutSplit, "worker {0} must announce the capability 'split', because shard "
+            + "{1} depends on that. Start the build that has it, and drain the worker before you go back"),
 
         (MessageCode.ThawWouldDeleteCollections, "the workers seem to have split {0:collection} after the backup, "
             + "such as {1}. The new shards then have the only copies, and would be deleted. "

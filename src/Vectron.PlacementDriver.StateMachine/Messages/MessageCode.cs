@@ -258,4 +258,6 @@ internal enum MessageCode
 
     // The remaining codes were added at feature level 14. Add new codes at the end.
     CopyGivenUp, TargetOutvoted, TooManyStoppedGroups,
+    WorkersWithoutSplit, DeciderKnowsLog, ShardNeedsSplit, RegistrationWithoutSplit, CountsOfZeroDoubted,
+    SealAwaitsWorker, SealAwaitsRoutes, DisksMayBeTooFullToSplit, SplitOverfillsSearchList,
 }

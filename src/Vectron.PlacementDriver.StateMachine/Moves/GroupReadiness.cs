@@ -35,13 +35,16 @@ internal static class GroupReadiness
     }
 
     // The larger group's majority needs the target while that is still empty, so writes wait for the copy. A learner
-    // does no such harm, and an operator may take it. Any other move waits until it can remove its source first.
+    // does no such harm, and an operator may take it. Any other move waits until it can remove its source first,
+    // which never happens if that keeps restarting. After a restore, the group may have made the change already.
     private static bool IsCutOffSource(in Replica replica, ShardMove move)
     {
         var level = replica.State.FeatureLevel;
         var mayGoOn = level < Level14.AbsentSources
             || replica.Shard.LearnerId == move.TargetId
-            || move.IsByHand(replica.State);
+            || move.IsByHand(replica.State)
+            || replica.LoopsWhileDraining
+            || replica.Shard.IsGroupUnverified == true;
         return mayGoOn && replica.WorkerId == move.SourceId && (replica.StaysOutside || level < Level11.OpeningSources);
     }
 

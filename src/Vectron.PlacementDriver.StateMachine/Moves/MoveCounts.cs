@@ -57,6 +57,12 @@ internal sealed class MoveCounts(IPlacementState state)
         if (state.FindWorker(sourceId) is { } source)
         {
             AddMoveFrom(source, isLeaving);
+
+            // A target that is given up may still receive its copy.
+            if (shard.Move is { IsRollBack: true } && state.FeatureLevel >= Level14.DiskEstimates)
+            {
+                AddIncoming(sourceId, shard);
+            }
         }
 
         if (state.FindWorker(targetId) is { } target)

@@ -115,7 +115,9 @@ public static class MoveTimeouts
         var refusal = FindTargetRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard);
         if (refusal is not null)
         {
-            return new MoveVerdict(EndAndBarTarget, refusal);
+            // A worker that returns may be the only one of its zone.
+            var hasDied = refusal.Code == MessageCode.TargetDied && state.FeatureLevel >= Level14.PromptRollBacks;
+            return new MoveVerdict(hasDied ? EndWithoutBarring : EndAndBarTarget, refusal);
         }
 
         foreach (var replicaId in shard.Replicas)

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.StateMachine.Shards;
-using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -28,6 +27,10 @@ internal sealed class DiskEstimator(IPlacementState state)
             ?? GetWorkers(shard).Min(worker => NullIfZero(GetUsedBytes(worker) / worker.Shards.Count));
         return new ReplicaSize(reportedBytes, Math.Clamp(usedBytes ?? 0, min: reportedBytes, max: LoadMap.MaxBytes));
     }
+
+    /// <summary>The estimate for one replica of a shard, but no more than its vectors can explain.</summary>
+    public long GetPlausibleBytes(Shard shard) =>
+        Math.Min(GetSize(shard).EstimatedBytes, MaxPlausibleOverhead * ReplicaSize.GetHighestBytes(state, shard));
 
     /// <summary>The part of a worker's disk that its replica of a shard takes, in thousandths of a percent.</summary>
     public long GetMilliPercent(Worker worker, Shard shard)

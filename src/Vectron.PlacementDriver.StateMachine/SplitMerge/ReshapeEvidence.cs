@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
@@ -54,11 +55,16 @@ internal static class ReshapeEvidence
         PlacementDraft draft, ShardReshape reshape, Worker worker, ImmutableArray<OriginReport> reports)
     {
         var readyIds = FindReadySuccessors(draft, reshape, worker, reports);
-        var hasProgress = readyIds.Length > reshape.Ready.Length;
+        var updated = readyIds == reshape.Ready ? reshape : reshape with { Ready = readyIds };
+        if (reshape.Phase == ReshapePhase.Copying)
+        {
+            updated = SealReadiness.AfterHeartbeat(draft, updated, worker.Id);
+        }
 
-        // If all were ready before, the phase waits for a backup or for counts.
+        // If all were ready before, the phase waits for a backup, for replicas or for counts.
+        var hasChanged = !ReferenceEquals(updated, reshape);
         var areAllReady = readyIds.Length >= reshape.Successors.Length;
-        if (!hasProgress && !areAllReady)
+        if (!hasChanged && !areAllReady)
         {
             return;
         }
@@ -69,8 +75,7 @@ internal static class ReshapeEvidence
             return;
         }
 
-        var updated = reshape with { Ready = readyIds };
-        if (hasProgress)
+        if (hasChanged)
         {
             draft.Put(updated);
         }
@@ -81,21 +86,22 @@ internal static class ReshapeEvidence
         }
     }
 
-    // Returns the successors that were ready before, followed by those that this worker's reports show to be ready.
+    // Returns the successors that are still ready, followed by those that this worker's reports show to be ready.
     private static ImmutableArray<ulong> FindReadySuccessors(
         PlacementDraft draft, ShardReshape reshape, Worker worker, ImmutableArray<OriginReport> reports)
     {
         var readyIds = reshape.Ready;
-        foreach (var successorId in reshape.Successors)
+        var canFallBehind = draft.FeatureLevel >= Level14.ShortSeals && reshape.Phase == ReshapePhase.Copying;
+        foreach (var successorId in reshape.Successors.Where(id => IsLedBy(draft, id, worker)))
         {
-            if (readyIds.Contains(successorId) || !IsLedBy(draft, successorId, worker))
-            {
-                continue;
-            }
-
-            if (reshape.Origins.All(originId => IsReadyForOrigin(draft, reshape.Phase, reports, successorId, originId)))
+            var isReady = reshape.Origins.All(id => IsReadyForOrigin(draft, reshape.Phase, reports, successorId, id));
+            if (isReady && !readyIds.Contains(successorId))
             {
                 readyIds = readyIds.Add(successorId);
+            }
+            else if (!isReady && canFallBehind)
+            {
+                readyIds = readyIds.Remove(successorId);
             }
         }
 
@@ -149,7 +155,7 @@ internal static class ReshapeEvidence
     {
         if (reshape.Phase == ReshapePhase.Copying)
         {
-            if (reshape.AwaitsBackup is null)
+            if (SealReadiness.FindObstacle(draft, reshape) is null)
             {
                 ReshapeSteps.Seal(draft, reshape);
             }

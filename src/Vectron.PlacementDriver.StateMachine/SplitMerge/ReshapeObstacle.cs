@@ -28,12 +28,9 @@ internal static class ReshapeObstacle
                 : MessageCode.SuccessorIncomplete.With(id, leaderId, origins);
         }
 
-        var obstacle = reshape switch
-        {
-            { Phase: ReshapePhase.Sealing } => SealedCounts.FindMismatch(state, reshape),
-            { AwaitsBackup: true } => MessageCode.ReshapeAwaitsBackup.With(),
-            _ => null,
-        };
+        var obstacle = reshape.Phase == ReshapePhase.Sealing
+            ? SealedCounts.FindMismatch(state, reshape)
+            : SealReadiness.FindObstacle(state, reshape);
         return obstacle ?? MessageCode.NextHeartbeat.With();
     }
 

@@ -71,9 +71,21 @@ public static class ReshapeReview
 
         var differingId = reshape.Origins
             .FirstOrDefault(id => !CopyDamage.GetDifferences(state.FindShard(id)!).IsEmpty);
-        return differingId != 0
-            ? MessageCode.SplitOfDamagedShard.With(differingId)
-            : SplitGuards.FindUndeclaredFanOut(state, state.FindCollection(reshape.Collection)!);
+        if (differingId == 0 && state.FeatureLevel >= Level14.ShortSeals)
+        {
+            differingId = reshape.Origins.Concat(reshape.Successors)
+                .FirstOrDefault(id => state.FindShard(id)?.CountDifference is not null);
+        }
+
+        if (differingId != 0)
+        {
+            return MessageCode.SplitOfDamagedShard.With(differingId);
+        }
+
+        return ZeroCounts.HaveBecomeDoubtful(state, reshape)
+            ? MessageCode.CountsOfZeroDoubted.With(reshape.Id)
+            : SplitGuards.FindUndeclaredFanOut(state, state.FindCollection(reshape.Collection)!)
+                ?? SplitRoom.FindShortageWhileCopying(state, reshape);
     }
 
     private static bool HasLeader(IPlacementState state, ulong shardId) =>

@@ -12,6 +12,9 @@ namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 /// <summary>The state changes of a split or merge. Callers must check that a step is allowed.</summary>
 internal static class ReshapeSteps
 {
+    // Calls wait under a seal. Workers without change 17 need up to four heartbeats to end it.
+    private const long MaxSealMs = 20_000;
+
     /// <summary>Creates the successors (the new shards). They are placed on the same workers as one origin.</summary>
     public static void Begin(PlacementDraft draft, ReshapeStart start, bool awaitsBackup)
     {
@@ -30,6 +33,7 @@ internal static class ReshapeSteps
             PhaseSinceUnixMs = draft.ClockUnixMs,
             DeadlineUnixMs = draft.ClockUnixMs + draft.Settings.ReshapePatienceMs,
             AwaitsBackup = awaitsBackup ? true : null,
+            EmptyAtIndex = ZeroCounts.FindIndexIfEmpty(draft, origins),
             Traces = draft.FeatureLevel >= Level13.GuardedSplits
                 ? ReshapeTraces.Of(origins[0], draft.FindShard(successorIds[0])!)
                 : null,
@@ -49,11 +53,18 @@ internal static class ReshapeSteps
     /// <summary>Stops writes to the origins.</summary>
     public static void Seal(PlacementDraft draft, ShardReshape reshape)
     {
+        var timeoutMs = MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0);
+        if (draft.FeatureLevel >= Level14.ShortSeals)
+        {
+            timeoutMs = Math.Min(timeoutMs, MaxSealMs);
+        }
+
         draft.Put(reshape with
         {
             Phase = ReshapePhase.Sealing,
             PhaseSinceUnixMs = draft.ClockUnixMs,
-            DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0),
+            DeadlineUnixMs = draft.ClockUnixMs + timeoutMs,
+            Paces = null,
             // Ready lists the successors that have finished the current phase, so it starts empty again.
             Ready = [],
         });

@@ -38,6 +38,13 @@ internal static class SealedCounts
             return MessageCode.SuccessorUncounted.With(uncounted.Id);
         }
 
+        // The seal may end before a follower has applied the successor's last command, so indexes need not be equal.
+        if (state.FeatureLevel >= Level14.ShortSeals
+            && Array.Find(successors, successor => !HasEqualCounts(state, successor)) is { } differing)
+        {
+            return MessageCode.SealedCopiesUnequal.With(differing.Id);
+        }
+
         var expected = origins.Sum(origin => Count(state, origin, origin.Replicas[0])!.Value);
         var copied = successors.Sum(successor => Count(state, successor, successor.LeaderId)!.Value);
         return copied == expected ? null : MessageCode.SuccessorsDoNotAddUp.With(copied, expected);
@@ -45,10 +52,12 @@ internal static class SealedCounts
 
     private static bool HasEqualCopies(IPlacementState state, Shard origin)
     {
-        var counts = origin.Replicas.Select(id => Count(state, origin, id)).Distinct();
         var indexes = state.GetReplicas(origin).Where(each => each.ReportsIndex).Select(each => each.AppliedIndex);
-        return counts.ToArray() is [not null] && indexes.Distinct().Count() <= 1;
+        return HasEqualCounts(state, origin) && indexes.Distinct().Count() <= 1;
     }
+
+    private static bool HasEqualCounts(IPlacementState state, Shard shard) =>
+        shard.Replicas.Select(id => Count(state, shard, id)).Distinct().ToArray() is [not null];
 
     private static long? Count(IPlacementState state, Shard shard, ulong workerId) =>
         state.FindWorker(workerId)?.CountVectors(shard.Id);

@@ -55,6 +55,16 @@ public sealed record ShardReshape
     [SinceLevel(Level13.GuardedSplits)]
     public bool? AwaitsBackup { get; init; }
 
+    /// <summary>
+    /// The sum of the origins' indexes at the start, if they counted no vectors then; otherwise null.
+    /// </summary>
+    [SinceLevel(Level14.DoubtedZeros)]
+    public ulong? EmptyAtIndex { get; init; }
+
+    /// <summary>The workers that have reported since all successors follow, in order of id; null for none.</summary>
+    [SinceLevel(Level14.ShortSeals)]
+    public ImmutableArray<WorkerPace>? Paces { get; init; }
+
     /// <summary>What a freeze needs to tell whether the workers have gone on; null below its feature level.</summary>
     [SinceLevel(Level13.GuardedSplits)]
     public ReshapeTraces? Traces { get; init; }

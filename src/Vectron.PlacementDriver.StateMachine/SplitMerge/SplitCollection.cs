@@ -17,13 +17,16 @@ namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 /// <param name="SkipsBackup">Whether the origins may be sealed without a backup that knows their successors.</param>
 public sealed record SplitCollection(string Name, int Shards, bool SkipsBackup) : Command
 {
+    /// <summary>True if no estimate of the disks may refuse the split; otherwise null.</summary>
+    public bool? IsForced { get; init; }
+
     /// <inheritdoc/>
     public override string? Validate() => Shards is < 1 or > ReshapeRule.MaxShardsPerCollection
         ? InvariantText.Of($"shards must be from 1 to {ReshapeRule.MaxShardsPerCollection}")
         : CollectionRule.ValidateCollectionName(Name);
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => Level13.GuardedSplits;
+    public override int GetRequiredFeatureLevel() => IsForced is null ? Level13.GuardedSplits : Level14.SplitLimits;
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -39,6 +42,10 @@ public sealed record SplitCollection(string Name, int Shards, bool SkipsBackup) 
             {
                 draft.Put(collection with { ChosenShards = Shards });
             }
+            else if (IsForced == true && collection.Split is { IsForced: null } waiting)
+            {
+                draft.Put(collection with { Split = waiting with { IsForced = true } });
+            }
 
             return CommandOutcome.Accepted();
         }
@@ -53,7 +60,7 @@ public sealed record SplitCollection(string Name, int Shards, bool SkipsBackup) 
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, refusal);
         }
 
-        var request = new SplitRequest(Shards, Shards / shardIds.Length, shardIds, SkipsBackup);
+        var request = new SplitRequest(Shards, Shards / shardIds.Length, shardIds, SkipsBackup) { IsForced = IsForced };
         draft.Put(collection with { Split = request, SplitFailure = null });
         var message = MessageCode.SplitRequested.With(Name, shardIds.Length, Shards);
         draft.AddHistoryEntry(HistorySubject.Collection, message, collection: Name);
@@ -87,7 +94,7 @@ public sealed record SplitCollection(string Name, int Shards, bool SkipsBackup) 
 
         return SplitGuards.FindUnableWorkers(draft, origins)
             ?? origins.Select(origin => SplitGuards.FindDamage(draft, origin)).FirstOrDefault(each => each is not null)
-            ?? SplitGuards.FindFullDisks(draft, origins)
+            ?? SplitRoom.FindShortageOfRequest(draft, origins, Shards, IsForced == true)
             ?? FindFullList(new PlacementContext(draft), origins)
             ?? SplitGuards.FindUndeclaredFanOut(draft, collection);
     }

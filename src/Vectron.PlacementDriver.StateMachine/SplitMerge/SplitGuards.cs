@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Messages;
-using Vectron.PlacementDriver.StateMachine.Placement;
-using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
@@ -17,8 +15,8 @@ namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 /// </summary>
 internal static class SplitGuards
 {
-    // The counts at the seal guard against what happens after the scrub.
-    private const long ScrubLifetimeMs = 300_000;
+    /// <summary>How long a scrub counts. The counts at the seal guard against what happens after it.</summary>
+    public const long ScrubLifetimeMs = 300_000;
 
     /// <summary>Explains why existing origins may not be split or merged now; null if they may.</summary>
     public static CodedMessage? FindObstacle(IPlacementState state, ReshapeStart start)
@@ -41,10 +39,9 @@ internal static class SplitGuards
         }
 
         // The scrub comes last, so that none is asked for while something else is in the way.
-        var copiedNow = state.Reshapes.Values.SelectMany(reshape => reshape.Origins).Select(id => state.FindShard(id)!);
         return FindUnableWorkers(state, origins)
             ?? FindUndeclaredFanOut(state, collection)
-            ?? FindFullDisks(state, origins, [.. origins, .. copiedNow])
+            ?? SplitRoom.FindShortageAtStart(state, start, origins)
             ?? origins.Select(origin => FindDoubt(state, origin)).FirstOrDefault(doubt => doubt is not null);
     }
 
@@ -74,23 +71,6 @@ internal static class SplitGuards
             ? MessageCode.SplitNeedsFanOut.With(collection.Name)
             : null;
 
-    /// <summary>Names the workers that lack the space for the largest origins that are copied at once.</summary>
-    public static CodedMessage? FindFullDisks(IPlacementState state, Shard[] origins)
-    {
-        var largest = origins.OrderByDescending(origin => ReplicaSize.GetReportedBytes(state, origin));
-        return FindFullDisks(state, origins, [.. largest.Take(state.Settings.MaxReshapes)]);
-    }
-
-    private static CodedMessage? FindFullDisks(IPlacementState state, Shard[] origins, Shard[] copiedAtOnce)
-    {
-        var full = FindWorkerIds(
-            state, origins, (_, worker) => !DiskSpaceDecider.HasRoomFor(state, worker, SumBytes(worker)));
-        return full.IsEmpty ? null : MessageCode.DisksTooFullToSplit.With(full);
-
-        long SumBytes(Worker worker) =>
-            copiedAtOnce.Where(shard => worker.Hosts(shard.Id)).Sum(each => ReplicaSize.GetReportedBytes(state, each));
-    }
-
     /// <summary>Explains that the copies of a shard may differ; null if nothing says so.</summary>
     public static CodedMessage? FindDamage(IPlacementState state, Shard origin) =>
         !CopyDamage.GetDifferences(origin).IsEmpty || state.GetReplicas(origin).Any(IsDamaged)
@@ -108,21 +88,26 @@ internal static class SplitGuards
             return damage;
         }
 
-        // A scrub needs two copies and a vector to compare.
-        var isEmpty = origin.Replicas.All(id => state.FindWorker(id)!.CountVectors(origin.Id) == 0);
-        return isEmpty || origin.Replicas.Length == 1 || HasFreshScrub(state, origin)
+        if (ZeroCounts.AreReported(state, origin))
+        {
+            return ZeroCounts.FindDoubt(state, origin);
+        }
+
+        // A scrub needs two copies to compare.
+        return origin.Replicas.Length == 1 || HasFreshScrub(state, origin)
             ? null
             : MessageCode.SplitAwaitsScrub.With(origin.Id, origin.Collection);
     }
 
-    // A restart can lose vectors.
-    private static bool HasFreshScrub(IPlacementState state, Shard origin) =>
+    /// <summary>Whether a recent scrub has compared all replicas. A restart since then may have lost vectors.</summary>
+    public static bool HasFreshScrub(IPlacementState state, Shard origin) =>
         origin is { NeedsScrub: false, Scrub: { WasEmpty: null } scrub }
         && scrub.Covers(sinceRevision: 0, origin.Replicas)
         && state.ClockUnixMs - scrub.ComparedUnixMs <= ScrubLifetimeMs
         && !state.GetReplicas(origin).Any(replica => replica.Worker?.RegisteredUnixMs > scrub.ComparedUnixMs);
 
-    private static ImmutableArray<ulong> FindWorkerIds(
+    /// <summary>The ids of the workers whose replicas of the origins match, in ascending order.</summary>
+    public static ImmutableArray<ulong> FindWorkerIds(
         IPlacementState state, Shard[] origins, Func<Shard, Worker, bool> matches) =>
     [
         .. origins.SelectMany(origin => origin.Replicas.Where(id => matches(origin, state.FindWorker(id)!)))

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 
@@ -9,6 +10,10 @@ namespace Vectron.PlacementDriver.StateMachine.SplitMerge;
 /// <param name="SkipsBackup">Whether the operator has agreed to go on without a backup.</param>
 public sealed record SplitRequest(int Shards, int Parts, ImmutableArray<ulong> Origins, bool SkipsBackup)
 {
+    /// <inheritdoc cref="SplitCollection.IsForced"/>
+    [SinceLevel(Level14.SplitLimits)]
+    public bool? IsForced { get; init; }
+
     /// <summary>The request that a shard belongs to; null for none.</summary>
     public static SplitRequest? Find(IPlacementState state, ulong shardId) =>
         state.FindShard(shardId) is { } shard

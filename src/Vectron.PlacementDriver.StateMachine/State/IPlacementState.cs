@@ -59,6 +59,9 @@ public interface IPlacementState
     /// <summary>The Raft address of a worker, even of one that is no longer listed; null for an unknown id.</summary>
     string? FindRaftAddress(ulong workerId);
 
+    /// <summary>An upper bound for the size of a search-only worker's assignment list, in bytes.</summary>
+    long GetSearchOnlyListBytes();
+
     /// <summary>The size of a worker's assignment list in bytes, unless the worker is search-only.</summary>
     long GetListBytes(ulong workerId);
 

@@ -144,6 +144,8 @@ internal sealed partial class PlacementDraft : IPlacementState
     public string? FindRaftAddress(ulong workerId) =>
         (FindWorker(workerId) ?? FindAbsentWorker(workerId)?.Worker)?.RaftAddress;
 
+    public long GetSearchOnlyListBytes() => AssignmentBytes.OfSearchOnly;
+
     public long GetListBytes(ulong workerId) => AssignmentBytes.ByWorker.GetValueOrDefault(workerId);
 
     /// <summary>Finds the worker, listed or absent, that owns a Raft address.</summary>

@@ -241,6 +241,9 @@ public sealed record PlacementSnapshot : IPlacementState
         (FindWorker(workerId) ?? AbsentWorkers.GetValueOrDefault(workerId)?.Worker)?.RaftAddress;
 
     /// <inheritdoc/>
+    public long GetSearchOnlyListBytes() => AssignmentBytes.OfSearchOnly;
+
+    /// <inheritdoc/>
     public long GetListBytes(ulong workerId) => AssignmentBytes.ByWorker.GetValueOrDefault(workerId);
 
     /// <inheritdoc/>

@@ -8,6 +8,8 @@ namespace Vectron.PlacementDriver.StateMachine.Statuses;
 // Whether the replica runs and takes part in its group.
 public readonly partial struct Replica
 {
+    private const long DrainPatienceMs = 60_000;
+
     /// <summary>Whether the replica runs, according to its worker's heartbeats.</summary>
     public ReplicaHealth Health
     {
@@ -151,7 +153,19 @@ public readonly partial struct Replica
         : 0;
 
     /// <summary>Whether the group does without the replica, so that a move removes it before it adds another.</summary>
-    internal bool IsAbsent => !IsLive || (State.FeatureLevel >= Level14.AbsentSources && IsStranded);
+    internal bool IsAbsent =>
+        !IsLive || (State.FeatureLevel >= Level14.AbsentSources && (IsStranded || IsCutOffWhileDraining));
+
+    /// <summary>Whether a draining worker keeps restarting, so that its replica may neither open nor die.</summary>
+    internal bool LoopsWhileDraining => Worker is { IsDraining: true } && Worker.IsUnstableAt(State.ClockUnixMs);
+
+    /// <summary>Whether the replica has named no leader since just after its worker's restart.</summary>
+    internal bool IsOutsideSinceRestart =>
+        !HasWorkerRunSinceCreation && OutsideSinceUnixMs - Worker!.RegisteredUnixMs <= State.Settings.UnhealthyAfterMs;
+
+    // The operator has given this worker up, so a drain waits only for as long as a short fault lasts.
+    private bool IsCutOffWhileDraining =>
+        StaysOutside && Worker!.IsDraining && TimeOutsideMs >= DrainPatienceMs && !IsOutsideSinceRestart;
 
     /// <summary>
     /// Whether the replica of a new shard has probably started since its worker's last heartbeat. One replica may

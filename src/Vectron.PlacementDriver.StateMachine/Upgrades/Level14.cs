@@ -35,4 +35,19 @@ internal static class Level14
 
     /// <summary>The constant disk size of Vectron's workers says nothing about their shares.</summary>
     public const int ClaimedDisks = 14;
+
+    /// <summary>A shard whose log has the commands of a split goes only to workers that know them.</summary>
+    public const int SplitLogs = 14;
+
+    /// <summary>A split or merge believes counts of 0 only if the shard is known to be empty.</summary>
+    public const int DoubtedZeros = 14;
+
+    /// <summary>A seal waits until all replicas have caught up, and is lifted after 20 s.</summary>
+    public const int ShortSeals = 14;
+
+    /// <summary>A search-only worker's copy of a forming shard never counts as complete.</summary>
+    public const int EmptySearchCopies = 14;
+
+    /// <summary>A split needs room by the estimate of its disk, and in the search-only workers' list.</summary>
+    public const int SplitLimits = 14;
 }

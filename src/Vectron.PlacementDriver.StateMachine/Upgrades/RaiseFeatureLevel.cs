@@ -36,6 +36,11 @@ public sealed record RaiseFeatureLevel(int Level) : Command
                 SearchOnlyChecks.ForgetAll(draft);
             }
 
+            if (formerLevel < Level14.EmptySearchCopies && Level >= Level14.EmptySearchCopies)
+            {
+                SearchCopies.ForgetCopiesOfSuccessors(draft);
+            }
+
             draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.FeatureLevelRaised.With(Level));
         }
 

@@ -24,6 +24,23 @@ public sealed class SplitCommandTests
         shardIds.Sum(id => state.Workers[state.Shards[id].LeaderId].CountVectors(id)).Should().Be(300);
     }
 
+    [Theory]
+    [InlineData("collections create products --dimension 4 --shards 64")]
+    [InlineData("settings set shards_per_collection=16")]
+    public async Task OtherWaysToSeveralShards_NeedTheSameDeclaration(string line)
+    {
+        await using var fixture = await StartAsync();
+        await fixture.RunAsync("settings", "set", "shards_per_collection=1", "gateways_fan_out=0");
+
+        var refused = await fixture.RunAsync(line.Split(' '));
+        await fixture.RunAsync("settings", "set", "gateways_fan_out=1");
+        var accepted = await fixture.RunAsync(line.Split(' '));
+
+        refused.ExitCode.Should().Be((int)ExitCode.Refused);
+        refused.Errors.Should().ContainAll("SEARCH_FANOUT_ENABLED=true", "gateways_fan_out=1");
+        accepted.ExitCode.Should().Be(0, accepted.Errors);
+    }
+
     [Fact]
     public async Task WithoutABackupFolder_ItAsks_AndADryRunSaysSo()
     {

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
@@ -17,8 +18,30 @@ public sealed partial class AdviceTests
         new("worker-crowded", "fewer shards", WithCrowdedWorker, RecreateWithFewerShards, [FleetKind.FullSnapshots]),
         new("split-requested", "collections split --cancel", WithRequestedSplit,
             fleet => Apply(fleet, new CancelSplit("docs")), [FleetKind.FullSnapshots]),
+        new("counts-wrong", "change 20 sees their keys", WithCountsOfZero,
+            fleet => Count(fleet, 600), [FleetKind.FullSnapshots]),
+        new("copies-without-split", "vectron-pd scrub docs", WithSuccessorsOnOldWorkers,
+            fleet => Scrub(fleet), [FleetKind.FullSnapshots]),
         new("shards-large", "a new collection with 16 shards", WithLargeShards, RecreateWithMoreShards, Extended),
     ];
+
+    private Fleet WithCountsOfZero() => Run(Scrub(Count(Set(Written(), "merge_vectors", 100), 0)), 1);
+
+    private static Fleet Count(Fleet fleet, long vectors)
+    {
+        fleet.Workers.ShardLoadProvider = (_, shardId) => new ShardLoad(shardId, vectors, 0);
+        return Run(fleet, 1);
+    }
+
+    // Only a lower feature level lets such a shard go to these workers.
+    private Fleet WithSuccessorsOnOldWorkers()
+    {
+        var fleet = Written();
+        var successor = fleet.Shards.First() with { PlacementReason = MessageCode.PlanRequestedSplit.With(2) };
+        var shards = fleet.State.Shards.SetItem(successor.Id, successor);
+        fleet.Cluster.Machine.Restore(fleet.State with { Shards = shards });
+        return fleet;
+    }
 
     // Each collection holds 800,000 vectors.
     private Fleet WithLargeShards()

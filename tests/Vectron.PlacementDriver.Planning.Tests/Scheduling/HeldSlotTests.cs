@@ -1,10 +1,7 @@
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.Planning.Tests.Repairs;
-using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
-using Vectron.PlacementDriver.StateMachine.Statuses;
-using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Planning.Tests.Scheduling;

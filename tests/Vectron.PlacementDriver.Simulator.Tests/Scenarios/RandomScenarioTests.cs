@@ -91,7 +91,7 @@ public sealed class RandomScenarioTests(ITestOutputHelper output)
     [Fact]
     [Trait("Category", "Long")]
     public void Play_ForcedRestoreAtLevel12_MakesAMemberEraseItsCopy() =>
-        ScenarioVerdict.Play(RandomReturns.AcrossForcedRestore(seed: 1), hasOperator: true, featureLevel: 12)
+        ScenarioVerdict.Play(RandomReturns.AcrossForcedRestore(seed: 3), hasOperator: true, featureLevel: 12)
             .Failures.Should().Equal("a worker deleted data that was still needed");
 
     [Fact]

@@ -33,7 +33,7 @@ public sealed class RepairStepTests
     {
         var report = Play(damaged: "2-3", lastStep: """ "do": "repair" """);
 
-        report.EventLog.Should().ContainMatch("*That LOSES*").And.ContainMatch("*declined*");
+        report.EventLog.Should().ContainMatch("*That LOSES*").And.ContainMatch("*that needs --accept-loss*");
         report.Tally.RemovedMembers.Should().Be(0);
     }
 

@@ -23,6 +23,9 @@ internal enum Excuse
     /// <summary>A move had added its voter before the fault could be noticed, so the group needed one more.</summary>
     VoterAddedBeforeFault,
 
+    /// <summary>A move had added its target when a member in another zone died, so the spread was worse.</summary>
+    TargetChosenBeforeLoss,
+
     /// <summary>A worker was replaced once it was down. The driver could not know that it would return.</summary>
     ReplacedAfterTimeout,
 
@@ -41,7 +44,7 @@ internal enum Excuse
     /// <summary>One copy filled a disk, and no count had told its size beside other files. The storm ends.</summary>
     UnknownSize,
 
-    /// <summary>Balancing tried a worker with a closed port again. Nothing else shows that it is open.</summary>
+    /// <summary>A move counted on a worker with a closed port. The driver cannot know that it stays closed.</summary>
     PortMayBeOpen,
 
     /// <summary>A job waits for a worker that does not exist, and <c>doctor</c> has advice.</summary>

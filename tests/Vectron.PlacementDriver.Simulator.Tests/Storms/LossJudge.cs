@@ -36,7 +36,7 @@ internal sealed class LossJudge(StormRun storm)
         if (isLastCopy)
         {
             var whose = Absences.IsConnected(process) ? "a running worker" : "a worker that is away";
-            Judge(shard, $"the last copy of a write is erased on {whose}", details);
+            Judge(shard, $"the last copy of a write is erased on {whose}", details, Math.Min(2, shortIds.Length));
             return;
         }
 
@@ -45,13 +45,13 @@ internal sealed class LossJudge(StormRun storm)
             && storm.Groups.GetCopy(shard.Id, move.TargetId).HasFirstCopy;
         if (isReplacedByShortCopy && Absences.IsConnected(process) && storm.Groups.GetCopy(shard.Id, removedId).IsWhole)
         {
-            Judge(shard, "a whole copy is replaced by a short one", details);
+            Judge(shard, "a whole copy is replaced by a short one", details, minWitnessed: 1);
         }
     }
 
-    private void Judge(Shard shard, string harm, string details)
+    private void Judge(Shard shard, string harm, string details, int minWitnessed)
     {
-        if (FindWhatTheDriverKnew(shard) is not { } knowledge)
+        if (FindWhatTheDriverKnew(shard, minWitnessed) is not { } knowledge)
         {
             storm.Allow(Excuse.UnseenLoss);
             return;
@@ -61,7 +61,7 @@ internal sealed class LossJudge(StormRun storm)
         storm.End();
     }
 
-    private string? FindWhatTheDriverKnew(Shard shard)
+    private string? FindWhatTheDriverKnew(Shard shard, int minWitnessed)
     {
         if (storm.Groups.WereCopiesSkipped(shard.Id))
         {
@@ -73,7 +73,8 @@ internal sealed class LossJudge(StormRun storm)
             return "after a snapshot without vectors";
         }
 
-        var witness = shard.Replicas.Select(id => storm.Evidence.FindWitness(shard.Id, id)).Min();
-        return witness is null ? null : $"after {witness} had shown the loss";
+        // One copy that is known to be short does not show that another is the last whole one.
+        var witnesses = shard.Replicas.Select(id => storm.Evidence.FindWitness(shard.Id, id)).OfType<string>().ToList();
+        return witnesses.Count < minWitnessed ? null : $"after {witnesses.Min()} had shown the loss";
     }
 }

@@ -67,6 +67,18 @@ internal sealed class OpenWork
             return Excuse.MissingCapability;
         }
 
+        var hasTooFewWorkers = Usable.Count(process => !process.Worker.IsIsolated) < shard.ReplicationFactor;
+        if (hasTooFewWorkers || (members.Any(IsIsolatedAndAloneInItsZone) && !CanDoWithoutOneWorker()))
+        {
+            return Excuse.MissingWorker;
+        }
+
+        // A split keeps both copies on the same disks for a while.
+        if (isSplitting && members.Any(each => GetDiskPercent(each, added: each.Worker.CountUsedDisk()) > 70))
+        {
+            return Excuse.MissingWorker;
+        }
+
         var wholeCount = members.Count(process => storm.Groups.GetCopy(shard.Id, process.Id).IsWhole);
         if (storm.Groups.WasDamaged(shard.Id) && wholeCount <= shard.Replicas.Length / 2)
         {
@@ -138,6 +150,12 @@ internal sealed class OpenWork
             _ => null,
         };
     }
+
+    // No move by hand may make the spread worse, and no drain may leave a shard too few workers.
+    private bool IsIsolatedAndAloneInItsZone(WorkerProcess process) => process.Worker.IsIsolated
+        && !Usable.Any(other => other != process && other.Worker.Profile.Zone == process.Worker.Profile.Zone);
+
+    private bool CanDoWithoutOneWorker() => Usable.Count() > storm.ActiveShards.Max(shard => shard.ReplicationFactor);
 
     // Such a worker is known to run, so only its connection is missing.
     private bool LeadsUnreached(WorkerProcess process) => process.IsCutOff

@@ -85,7 +85,9 @@ internal sealed class RouteJudge(StormRun storm)
     // These shortages come from the driver's own orders, so it needs no time to notice them.
     private void JudgeCachedRoute(Shard shard, WorkerProcess process)
     {
-        if (storm.Groups.GetCopy(shard.Id, process.Id) is { LacksCopiedVectors: true, IsLive: true })
+        // A move's target is in no route of its shard yet, so another worker gives the whole answer.
+        var isTarget = shard.Move?.TargetId == process.Id;
+        if (!isTarget && storm.Groups.GetCopy(shard.Id, process.Id) is { LacksCopiedVectors: true, IsLive: true })
         {
             Fail("a split ends before a routed follower has applied the copied vectors", shard, process);
         }
@@ -124,7 +126,7 @@ internal sealed class RouteJudge(StormRun storm)
             return FindKnownDamage(shard, process, isRouted);
         }
 
-        return isRouted ? ExplainShortCopy(shard, copy) : null;
+        return isRouted && storm.Groups.GetWriteCount(shard.Id) > 0 ? ExplainShortCopy(shard, copy) : null;
     }
 
     private int CountWholeCopies(Shard shard) => shard.Replicas.Count(id =>
@@ -165,7 +167,9 @@ internal sealed class RouteJudge(StormRun storm)
             .ToHashSet();
         return shards.Where(shard => shard.Replicas.Contains(workerId)).Any(shard =>
             shard.Replicas.Except(damagedIds).Except(storm.Absences.OutSince.Keys)
-                .All(id => id == shard.Move?.SourceId || id == shard.Move?.TargetId));
+                .All(id => id == shard.Move?.SourceId
+                    || id == shard.Move?.TargetId
+                    || storm.State.GetReplica(shard, id).HasEvidence));
     }
 
     private string? ExplainShortCopy(Shard shard, CopyState copy)

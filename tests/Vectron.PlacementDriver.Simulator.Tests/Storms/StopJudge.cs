@@ -22,6 +22,9 @@ internal sealed class StopJudge
     // Why the last removal from each shard was no mistake; null if nothing excuses it.
     private readonly Dictionary<ulong, Excuse?> excuseOfRemoval = [];
 
+    // The shards whose last move had added its target when another member died, and then removed that one instead.
+    private readonly HashSet<ulong> withRedirectedMove = [];
+
     public StopJudge(StormRun storm)
     {
         this.storm = storm;
@@ -56,9 +59,19 @@ internal sealed class StopJudge
     {
         var outIds = storm.Absences.OutSince.Keys;
         var isOneZoneOut = outIds.Select(GetZone).Distinct().ToArray() is [not ""]
-            && survivesZoneByCollection.GetValueOrDefault(shard.Collection);
-        return shard.ReplicationFactor >= SmallestSafeGroup && (outIds.Count() <= 1 || isOneZoneOut);
+            && survivesZoneByCollection.GetValueOrDefault(shard.Collection)
+            && !HasOperatorDrainedAZone();
+
+        // The simulator takes its time even for the copy of an unwritten shard, which a real worker has at once.
+        return shard.ReplicationFactor >= SmallestSafeGroup
+            && storm.Groups.GetWriteCount(shard.Id) > 0
+            && (outIds.Count() <= 1 || isOneZoneOut);
     }
+
+    private bool HasOperatorDrainedAZone() => storm.State.Workers.Values
+        .Where(worker => !worker.IsSearchOnly)
+        .GroupBy(worker => worker.Location.Zone)
+        .Count(zone => !zone.All(worker => worker.IsDraining)) < SmallestSafeGroup;
 
     private void Judge(Shard shard, TimeSpan stopped)
     {
@@ -83,6 +96,12 @@ internal sealed class StopJudge
             }
 
             Fail("a replica was removed before its worker was down, and before its successor had a copy", details);
+            return;
+        }
+
+        if (withRedirectedMove.Contains(shard.Id) && outIds.Length != 1 && voterIds.Length == SmallestSafeGroup)
+        {
+            storm.Allow(Excuse.TargetChosenBeforeLoss);
             return;
         }
 
@@ -126,6 +145,8 @@ internal sealed class StopJudge
             if (removedId != 0 && shard.Move is not { IsRollBack: true })
             {
                 excuseOfRemoval[shard.Id] = FindExcuseForRemoval(shard, removedId);
+                var isRedirected = shard.Move is { Kind: MoveKind.Repair } move && old.Replicas.Contains(move.TargetId);
+                _ = isRedirected ? withRedirectedMove.Add(shard.Id) : withRedirectedMove.Remove(shard.Id);
             }
         }
     }

@@ -204,6 +204,13 @@ internal sealed partial class StormRun
             return;
         }
 
+        if (ActiveShards.Any(shard => text.Contains($"{shard.Id} lost its replica", StringComparison.Ordinal)
+            && shard.Replicas.Any(id => FindProcess(id) is { Worker.IsIsolated: true })))
+        {
+            Allow(Excuse.PortMayBeOpen);
+            return;
+        }
+
         if (ActiveShards.Any(shard => shard.Move is { } move && move.IsByHand(State)
             && text.Contains($"{shard.Id} added member ", StringComparison.Ordinal)
             && text.Contains($"while member {move.SourceId} was down", StringComparison.Ordinal)))

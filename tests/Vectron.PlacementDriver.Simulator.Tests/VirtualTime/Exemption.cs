@@ -7,6 +7,9 @@ namespace Vectron.PlacementDriver.Simulator.Tests.VirtualTime;
 /// </remarks>
 internal enum Exemption
 {
+    /// <summary>Most copies had missed a delete. That looks like an insert that the right copy has lost.</summary>
+    SharedMissedDelete,
+
     /// <summary>A replica lagged while its sender was unverified, so its snapshot might have lacked vectors.</summary>
     GapUnderUnverifiedSender,
 

@@ -144,6 +144,12 @@ internal sealed partial class SimulatedRepair(VirtualScenario run, SimulatedScru
             // The source shows that the mark is wrong, so the operator says no.
             Reload(shard.Collection);
         }
+        else if (!lostKeys.Any(truth.Exists))
+        {
+            // The operator looks the sample up in the source, where the missing vector is deleted.
+            run.Exemptions.Add(Exemption.SharedMissedDelete);
+            Reload(shard.Collection);
+        }
         else
         {
             run.Fail($"'repair' does not warn of a loss: {repair.Describe()} {truth.Describe(shard, lostKeys[0])}");

@@ -112,7 +112,7 @@ public sealed class RequestedSplitTests
     {
         Request(2);
         scenario.StartPlannedReshapes();
-        scenario.CountLostVectors = (id, shard) => (isOriginWrong ? id == 3 && shard.Id == 1 : shard.IsForming) ? 1 : 0;
+        scenario.CountLostVectors = (id, shard) => (isOriginWrong ? id == 3 && shard.Sealed : shard.IsForming) ? 1 : 0;
 
         RunHeartbeats();
         Cluster.Apply(new ReviewReshapes(ReshapeReview.FindReshapesToAbort(Cluster.Current, Cluster.UnixMs)));
@@ -145,8 +145,7 @@ public sealed class RequestedSplitTests
     {
         Request(4);
         scenario.StartPlannedReshapes();
-        scenario.AreNewShardsCaughtUp = true;
-        scenario.SendAllHeartbeats();
+        scenario.CatchUp();
         Cluster.Shard(1).Sealed.Should().BeTrue();
         Cluster.GetAssignmentsJson(1).Should().NotContain("retiring");
 

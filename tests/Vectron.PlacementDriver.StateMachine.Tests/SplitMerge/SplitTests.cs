@@ -33,8 +33,7 @@ public sealed class SplitTests
         scenario.Reshape!.Phase.Should().Be(ReshapePhase.Copying, "no worker reports that the new shards have caught up");
         cluster.Shard(1).Epoch.Should().Be(1);
 
-        scenario.AreNewShardsCaughtUp = true;
-        scenario.SendAllHeartbeats();
+        scenario.CatchUp();
         scenario.Reshape!.Phase.Should().Be(ReshapePhase.Sealing);
         cluster.Shard(1).Should().Match<Shard>(shard => shard.Sealed && shard.Epoch == 2);
         scenario.RoutedShardIds.Should().Equal(1UL);
@@ -145,8 +144,7 @@ public sealed class SplitTests
     {
         var scenario = new SplittingCluster();
         scenario.StartPlannedReshapes();
-        scenario.AreNewShardsCaughtUp = true;
-        scenario.SendAllHeartbeats();
+        scenario.CatchUp();
         scenario.Cluster.Shard(1).Sealed.Should().BeTrue();
 
         scenario.SilentWorkerIds.Add(3);

@@ -37,6 +37,12 @@ internal sealed class SplittingCluster
     /// <summary>How many vectors fewer a worker reports for a shard.</summary>
     public Func<ulong, Shard, long> CountLostVectors { get; set; } = (_, _) => 0;
 
+    /// <summary>The applied index that a worker reports for a shard.</summary>
+    public Func<ulong, Shard, ulong> GetIndex { get; set; } = (_, _) => 1;
+
+    /// <summary>The disk usage that all workers report.</summary>
+    public int DiskPercent { get; set; }
+
     /// <summary>Whether new shards report that they have caught up with their origins.</summary>
     public bool AreNewShardsCaughtUp { get; set; }
 
@@ -68,7 +74,9 @@ internal sealed class SplittingCluster
             {
                 RunningShards = [.. worker.Shards],
                 Leaders = [.. hostedShards.Select(shard => new ShardLeaderReport(shard.Id, shard.BootstrapMembers[0]))],
-                Progress = [.. hostedShards.Select(shard => new ShardProgressReport(shard.Id, 1, shard.Epoch))],
+                Load = WorkerLoad.None with { DiskMilliPercent = DiskPercent * 1_000 },
+                Progress =
+                    [.. hostedShards.Select(each => new ShardProgressReport(each.Id, GetIndex(id, each), each.Epoch))],
                 ShardLoads = [.. hostedShards.Select(shard => new ShardLoad(shard.Id, Count(id, shard), 0))],
                 Origins = [.. hostedShards.Where(shard => shard.BootstrapMembers[0] == id).SelectMany(shard => shard.Origins.Select(origin =>
                     new OriginReport(shard.Id, origin, AreNewShardsCaughtUp, GetSealedEpoch(Cluster.Shard(origin)))))],
@@ -99,6 +107,17 @@ internal sealed class SplittingCluster
         var plan = PlanReshapes();
         plan.Should().NotBeEmpty();
         Cluster.Apply(new StartReshapes(plan)).Should().Be(CommandOutcome.Accepted((ulong)plan.Length));
+    }
+
+    /// <summary>Lets the new shards catch up, and every worker report that, so that the origins are sealed.</summary>
+    public void CatchUp()
+    {
+        AreNewShardsCaughtUp = true;
+        SendAllHeartbeats();
+        if (Reshape!.Phase == ReshapePhase.Copying)
+        {
+            SendAllHeartbeats();
+        }
     }
 
     /// <summary>Completes the running split or merge.</summary>

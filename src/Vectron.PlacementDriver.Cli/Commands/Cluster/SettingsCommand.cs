@@ -139,6 +139,12 @@ internal static class SettingsCommand
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var request = new UpdateSettingsRequest { By = Session.OperatorName, DryRun = dryRun };
         request.Values.Add(await ResolveDefaultsAsync(session, assignments, cancellationToken));
+        if (request.Values.GetValueOrDefault(FanOutGuard.ShardsSetting) > 1
+            && request.Values.GetValueOrDefault(FanOutGuard.FanOutSetting) == 0)
+        {
+            await FanOutGuard.RequireAsync(session, cancellationToken);
+        }
+
         var trustsReplicas = request.Values.GetValueOrDefault(TrustReplicas) == 1
             && !await AreReplicasTrustedAsync(session, cancellationToken);
         if (trustsReplicas)

@@ -80,7 +80,7 @@ internal static class CreateCollectionCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             Execute = ExecuteAsync,
-            FindDoneResult = FindExistingAsync,
+            FindDoneResult = FindExistingOrRefuseAsync,
             DryRunsFirstForWarnings = true,
             IsLongRunning = true,
         }.AttachTo(command);
@@ -137,6 +137,18 @@ internal static class CreateCollectionCommand
         var reminder = session.Get(Shards) > 1 ? $". {FanOut.Reminder}" : "";
         var advice = $"; to see its shards, run {ShellCommand.Of("shards", name)}{reminder}";
         return CreateResult(session, $"{name} is created", advice) with { Changed = true };
+    }
+
+    // A script that runs again must not fail for a collection that it has made before.
+    private static async Task<ChangeCommand.Result?> FindExistingOrRefuseAsync(Session session, CancellationToken token)
+    {
+        var existing = await FindExistingAsync(session, token);
+        if (existing is null && session.Get(Shards) > 1)
+        {
+            await FanOutGuard.RequireAsync(session, token);
+        }
+
+        return existing;
     }
 
     private static async Task<ChangeCommand.Result?> FindExistingAsync(Session session, CancellationToken token)

@@ -25,9 +25,13 @@ internal static class SplitCommand
         {
             Description = "Call the split off; the shards that are already replaced stay so",
         };
+        var force = new Option<bool>("--force")
+        {
+            Description = "Split even if an estimate says that a worker's disk lacks the room",
+        };
         var command = new Command("split", "Cuts each shard of a collection into equal parts, without downtime")
         {
-            name, shards, cancel, ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption,
+            name, shards, cancel, force, ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption,
         };
         var isBackupWaived = false;
         return new ChangeCommand
@@ -41,21 +45,22 @@ internal static class SplitCommand
             Execute = (session, change, token) => change.CancelSplit is { } request
                 ? CancelAsync(session, request, token)
                 : SplitAsync(session, new(change.SplitCollection) { WithoutBackup = isBackupWaived }, token),
+            DryRunsFirstForWarnings = true,
             IsLongRunning = true,
             WaitOptions = [ScrubCommandLine.SearchesOption, ScrubCommandLine.RateOption],
         }.AttachTo(command);
 
         DryRunRequest BuildRequest(Session session) => (session.Get(shards), session.Get(cancel)) switch
         {
-            ({ } count, false) => ToSplit(session.GetRequired(name), count),
+            ({ } count, false) => ToSplit(session.GetRequired(name), count, session.Get(force)),
             (null, true) => new() { CancelSplit = new() { Collection = session.GetRequired(name) } },
             _ => throw new UsageException("give either --shards N or --cancel"),
         };
     }
 
     // A dry run shows the missing backup folder as a risk, and goes on.
-    private static DryRunRequest ToSplit(string name, int count) =>
-        new() { SplitCollection = new() { Collection = name, Shards = count, WithoutBackup = true } };
+    private static DryRunRequest ToSplit(string name, int count, bool force) =>
+        new() { SplitCollection = new() { Collection = name, Shards = count, WithoutBackup = true, Force = force } };
 
     // The first dry run throws every other refusal, so that the operator is not asked in vain.
     private static async Task<bool> LacksBackupFolderAsync(

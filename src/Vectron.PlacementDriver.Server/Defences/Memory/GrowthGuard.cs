@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Defences.Memory;
@@ -26,7 +27,8 @@ internal sealed class GrowthGuard(IReplicationHost replication, MemberMonitor me
     public bool AllowsGrowth => MemoryUse.Find(replication.Current, members.Reports)?.HasRoomFor(0) ?? true;
 
     /// <summary>Whether a command is of a kind that can be refused.</summary>
-    public static bool Guards(Command command) => command is CreateCollection or SetCollectionPlacement;
+    public static bool Guards(Command command) =>
+        command is CreateCollection or SetCollectionPlacement or SplitCollection;
 
     /// <summary>Throws RESOURCE_EXHAUSTED if a member lacks the memory for what a command adds to a state.</summary>
     public async Task ThrowIfRefusedAsync(

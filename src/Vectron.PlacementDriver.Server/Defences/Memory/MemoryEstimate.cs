@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Validation;
 
@@ -80,6 +81,7 @@ internal sealed class MemoryEstimate
             + ruleBytes
             + (state.IncomingBackup?.TotalBytes ?? 0)
             + folderBytes
+            + OfRequestedSplits(state)
             + pastBytes
             + peakBytes;
     }
@@ -101,7 +103,7 @@ internal sealed class MemoryEstimate
             + Math.Max(listBytes, pastBytes);
     }
 
-    /// <summary>The bytes that a new collection or a higher factor adds; 0 for any other command.</summary>
+    /// <summary>The bytes that a new collection, a higher factor or a split adds; 0 for any other command.</summary>
     public static long OfGrowth(Command command, PlacementSnapshot state)
     {
         if (command is CreateCollection creation && state.FindCollection(creation.Name) is null)
@@ -118,7 +120,12 @@ internal sealed class MemoryEstimate
             return Math.Max(0, after - before);
         }
 
-        return 0;
+        // The origins stay until the successors serve. A repeated request adds nothing.
+        return command is SplitCollection split
+            && state.FindCollection(split.Name) is { Split: null } whole
+            && split.Shards > whole.Routes.ShardIds.Length
+                ? For(state).OfCollection(whole.Name, split.Shards, whole.ReplicationFactor)
+                : 0;
     }
 
     /// <summary>The bytes that a new collection with the cluster's settings and a short name adds.</summary>
@@ -175,6 +182,14 @@ internal sealed class MemoryEstimate
 
         return (replicaCount, listBytes / Math.Max(1, replicaCount), ruleBytes);
     }
+
+    // A split counts as soon as it is requested. Once its successors exist, they count as shards.
+    private long OfRequestedSplits(PlacementSnapshot state) => state.Collections.Values
+        .Where(collection => collection.Split is not null)
+        .Sum(collection => OfCollection(
+            collection.Name,
+            (long)collection.Split!.Parts * collection.Split.Origins.Count(id => !state.Reshapes.ContainsKey(id)),
+            collection.ReplicationFactor));
 
     private long OfCollection(string name, long shardCount, int factor)
     {

@@ -91,7 +91,10 @@ internal sealed class CollectionService(
         SplitCollectionRequest request, ServerCallContext context)
     {
         var skipsBackup = options.BackupDirectory is null;
-        var command = new SplitCollection(request.Collection, request.Shards, skipsBackup);
+        var command = new SplitCollection(request.Collection, request.Shards, skipsBackup)
+        {
+            IsForced = request.Force ? true : null,
+        };
         new RequestValidator().EnsureValid(command);
         if (skipsBackup && !request.WithoutBackup)
         {

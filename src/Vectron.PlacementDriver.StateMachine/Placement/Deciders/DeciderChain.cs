@@ -24,6 +24,7 @@ internal static class DeciderChain
         new FormerMemberDecider(),
         new ProtocolDecider(),
         new CopyDecider(),
+        new SplitLogDecider(),
         new VerifiedGroupDecider(),
         new FailedStartDecider(),
         new FrequentRestartDecider(),

@@ -143,7 +143,8 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
     }
 
     private static bool IsSignificantShardLoadChange(ShardLoad before, ShardLoad after) =>
-        DiffersSignificantly(before.Vectors, after.Vectors, MinVectorChange)
+        (before.Vectors == 0) != (after.Vectors == 0)
+        || DiffersSignificantly(before.Vectors, after.Vectors, MinVectorChange)
         || DiffersSignificantly(before.MilliQueriesPerSecond, after.MilliQueriesPerSecond, MinMilliQpsChange);
 
     private static bool IsSignificantIndexChange(ReplicaIndex before, ReplicaIndex after)

@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers.Liveness;
 using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
@@ -132,6 +133,12 @@ public sealed record RegisterWorker(
         if (dropsLearners && Learners.FindDependentShard(draft, known) is { } dependent)
         {
             var reason = MessageCode.RegistrationWithoutLearner.With(known.Id, dependent.Id);
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, reason);
+        }
+
+        if (!Capabilities.Contains(WorkerCapability.Split) && SplitLog.FindDependentShard(draft, known) is { } split)
+        {
+            var reason = MessageCode.RegistrationWithoutSplit.With(known.Id, split.Id);
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, reason);
         }
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Shards;
-using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.Planning.Routes;
@@ -10,7 +9,7 @@ namespace Vectron.PlacementDriver.Planning.Routes;
 /// Keeps fan-out searches away from outvoted copies. Such a search asks the worker of each shard's route for all its
 /// shards of the collection. So a worker with one outvoted copy must leave the routes of the other shards too.
 /// </summary>
-internal static class FanOut
+internal static class FanOutRoutes
 {
     /// <summary>Whether a search that a shard's route sends to a worker would also read an outvoted copy.</summary>
     public static bool ReachesOutvotedCopy(PlacementSnapshot snapshot, Shard shard, Worker worker) =>
