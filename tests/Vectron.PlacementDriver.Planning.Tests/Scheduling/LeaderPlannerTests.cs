@@ -36,6 +36,20 @@ public sealed class LeaderPlannerTests
     }
 
     [Fact]
+    public void ShardsOfASplit_KeepTheirLeaders()
+    {
+        var state = CreateCluster(60, WorkerCapability.LeaderTransfer).Item1.Current;
+
+        LeaderPlanner.Plan(WithReshapeId(0)).Should().NotBeEmpty();
+        LeaderPlanner.Plan(WithReshapeId(1)).Should().BeEmpty();
+
+        PlacementSnapshot WithReshapeId(ulong id) => state.Shards.Values.Aggregate(state, (result, shard) => result with
+        {
+            Shards = result.Shards.SetItem(shard.Id, shard with { ReshapeId = id, PreferredLeaderId = 0 }),
+        });
+    }
+
+    [Fact]
     public void SuspectWorker_LosesItsPreferencesAtOnce_AndGetsNoNewOnes()
     {
         var (cluster, _) = CreateCluster(60, WorkerCapability.LeaderTransfer);

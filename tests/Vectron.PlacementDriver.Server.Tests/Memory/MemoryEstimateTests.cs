@@ -2,6 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Server.Defences.Memory;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Settings;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
@@ -62,6 +63,21 @@ public sealed class MemoryEstimateTests
         cluster.Apply(creation).IsAccepted.Should().BeTrue();
 
         MemoryEstimate.Of(cluster.Current).Should().Be(expected);
+    }
+
+    [Fact]
+    public void Split_CountsFromItsRequest_AndOnlyOnce()
+    {
+        var cluster = CreateCluster(workers: 3, factor: 3, addressLength: 40);
+        cluster.Apply(new CreateCollection("docs", 4, Distance.Cosine)).IsAccepted.Should().BeTrue();
+        var (state, split) = (cluster.Current, new SplitCollection("docs", 4_096, SkipsBackup: true));
+        var ids = state.Collections["docs"].Routes.ShardIds;
+        var requested = state.Collections["docs"] with { Split = new(4_096, 4_096 / ids.Length, ids, true) };
+        var after = state with { Collections = state.Collections.SetItem("docs", requested) };
+
+        MemoryEstimate.OfGrowth(split, state).Should().BeGreaterThan(10 << 20)
+            .And.Be(MemoryEstimate.Of(after) - MemoryEstimate.Of(state));
+        MemoryEstimate.OfGrowth(split, after).Should().Be(0);
     }
 
     private static void AddSearchOnlyWorkers(InMemoryReplicationHost cluster, int count)
