@@ -107,6 +107,12 @@ public static class ReshapeReview
                 return MessageCode.ReplicaOfShardDied.With(shardId, workerId);
             }
 
+            // The seal would wait for it in vain, and nobody can move it meanwhile.
+            if (replica is { IsLive: true, IsAbsent: true })
+            {
+                return MessageCode.SealAwaitsWorker.With(workerId);
+            }
+
             if (replica.IsMarked)
             {
                 return MessageCode.ReplicaMightLackVectors.With(workerId, shardId);

@@ -40,7 +40,10 @@ public sealed class ScenarioTests(ITestOutputHelper output)
         {
             var endConditions = ScenarioFile.Read(Path.Combine(GetScenarioDirectory(), name + ".json")).End;
 
-            (endConditions.Replicas, endConditions.Spread).Should().Be((3, 1), "{0} must not relax the default end conditions", name);
+            // For a day, balancing gives no repaired shard back to the worker that has damaged it.
+            var spread = name == "copies-damaged" ? 16 : 1;
+            (endConditions.Replicas, endConditions.Spread)
+                .Should().Be((3, spread), "{0} must not relax the default end conditions", name);
         }
     }
 

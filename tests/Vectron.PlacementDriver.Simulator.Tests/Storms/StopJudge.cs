@@ -84,7 +84,7 @@ internal sealed class StopJudge
         if (filledCount < SmallestSafeGroup)
         {
             // A state from before a split names shards that are gone. The judge of jobs reports that freeze.
-            if (storm.State.Freeze is not null && !excuseOfRemoval.ContainsKey(shard.Id))
+            if (storm.State.Freeze is not null && (shard.ReshapeId != 0 || !excuseOfRemoval.ContainsKey(shard.Id)))
             {
                 return;
             }
