@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.StateMachine.Copies;
+using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -61,10 +62,7 @@ public sealed class ReleasedStateTests
         // New clusters now get one shard for each collection. The stored value must still be the same.
         releasedResponses!["GetSettings { }"]!["settings"]![0]!["defaultValue"] = "1";
         RemoveRoutesToStoppedReplicas(releasedResponses, state);
-        if (state.FeatureLevel < Level12.CutOffFollowers)
-        {
-            RemoveRoutesOfDoubtedShards(releasedResponses, state);
-        }
+        RemoveChangedRoutes(releasedResponses, state);
 
         if (state.FeatureLevel < Level13.LastingHistory)
         {
@@ -147,18 +145,26 @@ public sealed class ReleasedStateTests
         }
     }
 
-    // The releases of these levels ignored a doubt in their routes. Routes follow today's rules at every level.
-    private static void RemoveRoutesOfDoubtedShards(JsonNode releasedResponses, PlacementSnapshot state)
+    // Routes follow today's rules at every level. Old releases ignored a doubt, and a mark in a neighbouring shard.
+    private static bool HasChangedRoute(PlacementSnapshot state, Shard shard) =>
+        (state.FeatureLevel < Level12.CutOffFollowers
+            && state.GetReplicas(shard).Any(replica => replica.Reason == CopyReason.Doubt))
+        || state.Collections[shard.Collection].Routes.ShardIds.Where(id => id != shard.Id)
+            .SelectMany(id => state.GetReplicas(state.Shards[id]))
+            .Any(replica => replica.IsMarked && shard.Replicas.Contains(replica.WorkerId));
+
+    private static void RemoveChangedRoutes(JsonNode releasedResponses, PlacementSnapshot state)
     {
-        var doubtedShards = state.Shards.Values.Where(shard =>
-            !shard.Retiring && state.GetReplicas(shard).Any(replica => replica.Reason == CopyReason.Doubt));
-        foreach (var shard in doubtedShards)
+        var routedShards = state.Shards.Values.Where(shard => shard is { Retiring: false, IsForming: false });
+        foreach (var shard in routedShards.Where(shard => HasChangedRoute(state, shard)))
         {
             var status = releasedResponses[$$"""GetCollectionStatus { "name": "{{shard.Collection}}" }"""]!;
             var route = status["shards"]!.AsArray().Single(each => (ulong)each!["shardId"]! == shard.Id)!.AsObject();
             route.Remove("leaderId");
             route.Remove("leaderGrpcAddress");
             route.Remove("replicaGrpcAddresses");
+            releasedResponses[$$"""ListWorkersForCollection { "collection": "{{shard.Collection}}" }"""]?.AsObject()
+                .Remove("grpcAddresses");
         }
     }
 
