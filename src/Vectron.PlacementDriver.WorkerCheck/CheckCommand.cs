@@ -16,8 +16,8 @@ internal sealed class CheckCommand
     private const string Description = """
         Checks a build of Vectron's worker for the recommended changes of docs/appendices/worker-changes.md.
         It plays the driver for throw-away workers on loopback, and provokes each symptom.
-        A full run takes about two minutes. It also checks the optional changes 18 and 21, if the build announces
-        learner or split. Each takes some minutes more.
+        A full run takes about two minutes. It also checks the optional changes 18, 20 and 21, if the build announces
+        learner, its disk's size or split. Each takes some minutes more.
 
         Exit codes: 0 all work, 7 one fails, 3 none fails but one is not tested,
         2 wrong command line or unusable program, 130 interrupted.

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.WorkerCheck.Lab;
+using Vectron.PlacementDriver.WorkerCheck.Verdicts;
 
 namespace Vectron.PlacementDriver.WorkerCheck;
 
@@ -7,6 +8,8 @@ namespace Vectron.PlacementDriver.WorkerCheck;
 /// </summary>
 internal static class TrialStart
 {
+    private const long ClaimedDiskBytes = 500L << 30;
+
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
 
     /// <summary>Returns the capabilities that the program announces.</summary>
@@ -22,7 +25,9 @@ internal static class TrialStart
             stop.ThrowIfCancellationRequested();
             if (problem is null)
             {
-                return worker.Record.Capabilities!;
+                var hasTrueSize = worker.Record.DiskBytes is not (0 or ClaimedDiskBytes);
+                var announced = worker.Record.Capabilities!;
+                return hasTrueSize ? [.. announced, RecommendedChange.TrueDiskSize] : announced;
             }
 
             if (attempt < WorkerLab.MaxAttempts && lab.HasLostPort())

@@ -35,7 +35,7 @@ public sealed class CatalogueTests
     [Fact]
     public void Numbers_AreThoseOfAllChanges() =>
         (RecommendedChange.Numbers, string.Join(' ', RecommendedChange.All.Select(change => change.Number)))
-            .Should().Be(("1 to 16, 18, or 21", $"{string.Join(' ', Enumerable.Range(1, 16))} 18 21"));
+            .Should().Be(("1 to 16, 18, 20, or 21", $"{string.Join(' ', Enumerable.Range(1, 16))} 18 20 21"));
 
     [Fact]
     public void EveryChange_HasARecipe() =>

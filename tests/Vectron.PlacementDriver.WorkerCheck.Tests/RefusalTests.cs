@@ -8,7 +8,8 @@ public sealed class RefusalTests : IDisposable
     [LinuxTheory(Sandbox.Reason)]
     [InlineData("name the worker's program*")]
     [InlineData("the PROGRAM name is empty*", "")]
-    [InlineData("'0' is neither an option nor a change that can be checked: 1 to 16, 18, or 21;*", "worker", "0")]
+    [InlineData(
+        "'0' is neither an option nor a change that can be checked: 1 to 16, 18, 20, or 21;*", "worker", "0")]
     [InlineData("'17' is neither*", "worker", "1", "17")]
     [InlineData("'--json' is neither*", "worker", "--json")]
     [InlineData("*'yaml'*'json'*", "worker", "--output", "yaml")]

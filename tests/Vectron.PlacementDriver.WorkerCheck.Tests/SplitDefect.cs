@@ -7,6 +7,8 @@ public enum SplitDefect
     SplitsSoundly,
     ReportsNoCounts,
     CountsEveryWrite,
+    CountsNoStoredKeys,
+    ReplaysRefusedWrites,
     NeverFollows,
     SearchesSuccessors,
     SearchesRetiringShards,

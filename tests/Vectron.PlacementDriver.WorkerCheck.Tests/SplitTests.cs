@@ -16,7 +16,7 @@ public sealed class SplitTests : IDisposable
     private readonly Sandbox sandbox = new();
 
     [LinuxFact(Sandbox.Reason)]
-    public async Task Check_OfASoundBuild_Passes_AfterThreeKills()
+    public async Task Check_OfASoundBuild_Passes_AfterFourKills()
     {
         sandbox.WriteStandIn(SplitsSoundly);
 
@@ -24,7 +24,7 @@ public sealed class SplitTests : IDisposable
 
         run.Changes.Should().Equal("21 works: a split holds calls, survives kills, and keeps each vector once");
         run.ExitCode.Should().Be(0);
-        sandbox.Starts.Should().HaveCount(5, "the trial and the first start come before the kills");
+        sandbox.Starts.Should().HaveCount(6, "the trial and the first start come before the kills");
         sandbox.AssertNothingIsLeft();
     }
 
@@ -42,6 +42,8 @@ public sealed class SplitTests : IDisposable
         CalledOff,
         "a large upsert that was held ends with Unavailable, not with FailedPrecondition")]
     [InlineData(NeverLiftsSeal, CalledOff, "the origin takes no write")]
+    [InlineData(
+        ReplaysRefusedWrites, CalledOff + ", and a kill", "the replay applies a write that the seal had refused")]
     [InlineData(CopiesOnlyNewShards, "after a kill during the copy", "a successor does not report following")]
     [InlineData(CopiesNoDeletes, Sealed, "a successor has a deleted vector")]
     [InlineData(CopiesNoUpdates, Sealed, "a successor has an old version of a vector")]
@@ -67,6 +69,17 @@ public sealed class SplitTests : IDisposable
 
         run.Changes.Should().Equal($"21 fails: {phase}, {symptom}");
         run.ExitCode.Should().Be(7);
+    }
+
+    [LinuxTheory(Sandbox.Reason)]
+    [InlineData(SplitsSoundly, "works: shard_metrics has the true number of vectors, also after a restart")]
+    [InlineData(CountsEveryWrite, "fails: after updates and deletes, shard_metrics lacks the true number of vectors")]
+    [InlineData(CountsNoStoredKeys, "fails: after a restart, shard_metrics lacks the true number of vectors")]
+    public async Task Check_OfChange20_TriesTheCounts(SplitDefect defect, string verdict)
+    {
+        sandbox.WriteStandIn(defect);
+
+        (await sandbox.CheckAsync("20")).Changes.Should().Equal($"20 {verdict}");
     }
 
     [LinuxFact(Sandbox.Reason)]

@@ -13,6 +13,9 @@ internal sealed class StandInReplica
     /// <summary>How many points clients have written, updates included.</summary>
     public int Writes { get; set; }
 
+    /// <summary>The encoded points of the entries that the seal has refused, which a restart replays.</summary>
+    public Dictionary<string, byte[]> Refused { get; init; } = [];
+
     /// <summary>The epoch of the committed seal; 0 while the shard is open.</summary>
     public ulong Seal { get; set; }
 

@@ -6,9 +6,15 @@ namespace Vectron.PlacementDriver.WorkerCheck.Tests;
 /// <summary>The calls of a <see cref="StandInWorker"/> with change 21, which wait while a shard is sealed.</summary>
 internal sealed class StandInSplitService(SplitDefect defect, StandInSplits shards) : WorkerService.WorkerServiceBase
 {
+    private static readonly TimeSpan CommitTime = TimeSpan.FromMilliseconds(20);
+
     public override async Task<EmptyResponse> StoreVector(StoreRequest request, ServerCallContext context)
     {
         await AdmitAsync(request.ShardId, request.ShardEpoch, holds: true, context);
+
+        // An entry takes a moment to commit, so a seal can get ahead of it.
+        await Task.Delay(CommitTime, context.CancellationToken);
+        shards.LogIfRefused(request.ShardId, request.Vector);
         shards.Write(request.ShardId, [request.Vector]);
         return new EmptyResponse();
     }

@@ -58,6 +58,19 @@ internal sealed class StandInSplits(SplitDefect defect, string data) : IStandInH
         }
     });
 
+    /// <summary>Keeps a point in the log if its entry comes behind the seal.</summary>
+    public void LogIfRefused(ulong shard, Point point)
+    {
+        lock (gate)
+        {
+            if (Find(shard) is { Seal: not 0 } replica)
+            {
+                replica.Refused[point.Id] = point.ToByteArray();
+                Save(shard);
+            }
+        }
+    }
+
     public void Delete(ulong shard, string id) => Commit(shard, replica => replica.Points.Remove(id));
 
     public string[] Search(ulong shard, string collection)
@@ -153,6 +166,7 @@ internal sealed class StandInSplits(SplitDefect defect, string data) : IStandInH
         }
 
         var count = Math.Max(replica.Points.Count, defect == SplitDefect.CountsEveryWrite ? replica.Writes : 0);
+        count = defect == SplitDefect.CountsNoStoredKeys && !replica.IsNew ? 0 : count;
         heartbeat.ShardMetrics.Add(new ShardMetrics { ShardId = shard, VectorCount = count });
     }
 
@@ -243,6 +257,12 @@ internal sealed class StandInSplits(SplitDefect defect, string data) : IStandInH
 
         var replica = JsonSerializer.Deserialize<StandInReplica>(File.ReadAllText(GetPath(shard)))!;
         replica.Seal = defect == SplitDefect.KeepsSealInMemory ? 0 : replica.Seal;
+        if (replica.Seal == 0 && defect == SplitDefect.ReplaysRefusedWrites)
+        {
+            replica.Refused.ToList().ForEach(entry => replica.Points[entry.Key] = entry.Value);
+        }
+
+        replica.Refused.Clear();
         return replica;
     }
 

@@ -13,7 +13,7 @@ using Vectron.PlacementDriver.WorkerCheck.Lab;
 namespace Vectron.PlacementDriver.WorkerCheck.Tests;
 
 /// <summary>
-/// Just enough of a worker for the recipes of changes 5, 10, 12, 14, 16, 18 and 21. Its flags, status codes, exit
+/// Just enough of a worker for the recipes of changes 5, 10, 12, 14, 16, 18, 20 and 21. Its flags, codes, exit
 /// codes and log lines are those of Vectron's worker. It has no Raft and no index, so it says nothing about real
 /// builds.
 /// </summary>
@@ -51,6 +51,7 @@ internal sealed class StandInWorker(Defect defect, string store, IStandInShards 
         {
             RaftAddress = Flag("-raft-addr"),
             Capabilities = { worker.GetCapabilities(), splits is null ? Array.Empty<string>() : ["split"] },
+            DiskBytes = splits is null ? 0 : 1L << 30,
             DataIncarnation =
                 worker.GetIncarnation(defect == Defect.KeepsIncarnationInRaftFolder ? logs : Flag("-data-dir")),
         });

@@ -34,9 +34,12 @@ internal sealed class MoveBottleneck(PlacementSnapshot snapshot)
     }
 
     /// <summary>How many waves of moves the busiest leader or source needs, after the moves in progress.</summary>
-    public int CountWaves() => Math.Max(
+    public int CountWaves() => new[]
+    {
         CountWaves(waitingByLeader, running.CountForLeader, snapshot.Settings.MaxMovesPerLeader),
-        CountWaves(waitingBySource, running.CountForWorker, snapshot.Settings.MaxMovesPerWorker));
+        CountWaves(waitingBySource, running.CountForWorker, snapshot.Settings.MaxMovesPerWorker),
+        CountWavesOfQueuedRepairs(),
+    }.Max();
 
     /// <summary>Returns each setting whose slots are used up, as NAME=VALUE.</summary>
     public IEnumerable<string> FindExhaustedSettings()
@@ -80,6 +83,14 @@ internal sealed class MoveBottleneck(PlacementSnapshot snapshot)
     // More moves can run than the setting says, because a move needs a slot only for a part of its time.
     private static int CountWaves(SortedDictionary<ulong, int> waiting, Func<ulong, int> countRunning, int setting) =>
         waiting.Select(entry => entry.Value / Math.Max(setting, countRunning(entry.Key))).DefaultIfEmpty(0).Max();
+
+    // A repair that has begun waits for a slot of its leader before it removes the dead replica.
+    private int CountWavesOfQueuedRepairs() => snapshot.MovingShards.Select(id => snapshot.Shards[id])
+        .Where(shard => shard.Move is { RemovesFirst: true, HasTarget: true, Phase: MovePhase.RemovalDue })
+        .CountBy(shard => shard.LeaderId)
+        .Select(queued => ((2 * queued.Value / snapshot.Settings.MaxMovesPerWorker) + 1) / 2)
+        .DefaultIfEmpty(0)
+        .Max();
 
     private bool IsWorkerFull(ulong id) => Slots.CountRoomOfWorker(id) <= 0 && !Slots.IsHeldByLeaderLimit(id);
 

@@ -169,7 +169,7 @@ public sealed record MoveProgress(
             sentences.Add(Outlook);
         }
 
-        sentences.AddRange(snapshot.Reshapes.Values.Select(reshape => DescribeReshape(snapshot, reshape)));
+        sentences.AddRange(SplitProgress.DescribeAll(snapshot).Select(split => split.Text));
         sentences.AddRange(snapshot.Pauses.Select(pause => DescribePause(snapshot, pause)));
         sentences.AddRange(findings);
         if (snapshot.Freeze is { } freeze)
@@ -204,14 +204,6 @@ public sealed record MoveProgress(
         var period = Wording.FormatDuration(RecentPeriodMs);
         return InvariantText.Of($"{Plural.Of(MovingShards.Length, "move")} in progress, {PlannedCount} more planned, ")
             + InvariantText.Of($"{RecentlyCompletedCount} completed in the last {period}.");
-    }
-
-    private static string DescribeReshape(PlacementSnapshot snapshot, ShardReshape reshape)
-    {
-        var phase = ReshapeName.Of(reshape.Phase);
-        var duration = Wording.FormatDuration(snapshot.ClockUnixMs - reshape.PhaseSinceUnixMs);
-        var obstacle = ReshapeObstacle.Find(snapshot, reshape);
-        return $"The {ReshapeName.Of(reshape)} has been {phase} for {duration} and is waiting: {obstacle}.";
     }
 
     private static string DescribePause(PlacementSnapshot snapshot, SchedulingPause pause)

@@ -47,6 +47,10 @@ internal sealed class FreezeChecker : ClusterChecker
             return $"{obstacles}. Those reports may never come, because {RestartedWorkers.Advice}";
         }
 
-        return "resolve this before you run " + ShellCommand.Of("freeze leave") + $": {obstacles}";
+        var isOutdated = !review.ShardsWithUnadoptableMembers.IsEmpty || freeze.SeenShardId != 0;
+        var remedy = isOutdated
+            ? ". If that stays so, restore a newer backup: see docs/reference/disasters.md#the-freeze-does-not-end"
+            : "";
+        return "resolve this before you run " + ShellCommand.Of("freeze leave") + $": {obstacles}{remedy}";
     }
 }

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Messages;
@@ -22,7 +23,9 @@ public static class SplitGoal
 
         if (collection.Split is { } request)
         {
-            return CheckRequest(state, collection, request);
+            var status = CheckRequest(state, collection, request);
+            var done = SplitProgress.DescribeDone(state, collection, request);
+            return status with { Reason = $"{done}; {status.Reason}" };
         }
 
         var count = collection.Routes.ShardIds.Length;
@@ -37,11 +40,9 @@ public static class SplitGoal
         var starts = ReshapePlanner.FindRequestedSplits(state, collection);
         if (state.Reshapes.Values.FirstOrDefault(reshape => reshape.Collection == collection.Name) is { } running)
         {
-            var obstacle = ReshapeObstacle.Find(state, running);
-            var reason = $"the {ReshapeName.Of(running)} is {ReshapeName.Of(running.Phase)}: {obstacle}";
             return pending with
             {
-                Reason = reason,
+                Reason = SplitProgress.DescribeWait(state, running),
                 ShardIdsToScrub = [.. ReshapePlanner.FindOriginsToScrub(state, starts)],
             };
         }

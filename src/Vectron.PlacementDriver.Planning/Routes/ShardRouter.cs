@@ -43,7 +43,10 @@ public static class ShardRouter
         var target = route.Leader is { IsServing: true }
             ? route.Leader
             : route.Targets.FirstOrDefault(worker => worker is { IsServing: true, IsSearchOnly: false });
-        return new ShardRoute(route.Shard, target);
+
+        // No replica starts in a freeze, so one that its worker does not run has been deleted, moved or split.
+        var isGone = snapshot.Freeze is not null && target is not null && snapshot.GetReplica(shard, target).IsStopped;
+        return new ShardRoute(route.Shard, isGone ? null : target);
     }
 
     /// <summary>

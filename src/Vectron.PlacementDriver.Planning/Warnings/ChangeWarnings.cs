@@ -57,7 +57,7 @@ public static class ChangeWarnings
 
     private static IEnumerable<string> WarnAboutSplit(PlacementSnapshot after, string name)
     {
-        ulong[] workerIds = [.. after.Workers.Values.Where(SearchCopies.MissesSuccessors).Select(worker => worker.Id)];
+        ulong[] workerIds = [.. after.Workers.Values.Where(SearchCopies.LacksBackfill).Select(worker => worker.Id)];
         if (workerIds.Length > 0 && after.Collections[name].Split is not null)
         {
             yield return $"Search-only {Wording.FormatWorkers(workerIds)} will get none of the copied vectors, and "

@@ -40,7 +40,9 @@ internal sealed partial class BackupService
             }
 
             // A dry run begins no restore, so it has no id to return.
-            return ToResponse(snapshot, restoreId: 0);
+            var response = ToResponse(snapshot, restoreId: 0);
+            response.NewestBackups.AddRange(await savedBackups.FindAsync(context));
+            return response;
         }
 
         var committed = await proposer.ProposeOrThrowAsync(command, request, context);

@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// </summary>
 internal sealed partial class BackupService(
     StateReader reader, CommandProposer proposer, IReplicationHost replication, LargeReadMiddleware largeReads,
-    IncomingStateGuard memory)
+    IncomingStateGuard memory, SavedBackupFinder savedBackups)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
     // A backup keeps a buffer of twice this size while it waits for its next turn.

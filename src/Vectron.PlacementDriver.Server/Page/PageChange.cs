@@ -62,6 +62,9 @@ internal sealed record PageChange
     /// <summary>The sizes of shards and collections that are new, have changed, or are no longer known.</summary>
     public required IEnumerable<PageSize> Sizes { get; init; }
 
+    /// <summary>All splits and merges that are requested or running.</summary>
+    public required IReadOnlyList<PageSplit> Splits { get; init; }
+
     /// <summary>The new events.</summary>
     public required PageHistory History { get; init; }
 
@@ -108,6 +111,7 @@ internal sealed record PageChange
             Shards = changedShards.Select(shard => PageShard.Of(current, shard)),
             ShardsGone = [.. GetRemoved(changes.Shards).Select(shard => shard.Id)],
             Sizes = PageSize.Between(previous?.Source.Sizes, current.Source.Sizes),
+            Splits = current.Splits,
             History = PageHistory.Between(oldSnapshot, newSnapshot),
         };
     }

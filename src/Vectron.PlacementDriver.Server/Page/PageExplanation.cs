@@ -48,6 +48,11 @@ internal sealed record PageExplanation(
             return $"Retiring: dropped by {shard.ReleasedBy.Length} of {shard.Replicas.Length} workers.";
         }
 
+        if (shard.IsForming)
+        {
+            return $"Forming: it copies from shard {string.Join(" and ", shard.Origins)}, and gets no requests yet.";
+        }
+
         return replicaCounts.Health switch
         {
             ShardHealth.Full => $"Serving with full redundancy: {replicaCounts.Describe()}.",

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.StateMachine.Copies;
@@ -14,6 +15,9 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// </remarks>
 internal sealed class PageState
 {
+    // Every message has all of them.
+    private const int MaxSplits = 100;
+
     // Most shards have no problem (PageShardHealth.Full), so only the others are stored.
     private readonly Dictionary<ulong, PageShardHealth> unhealthyShards = [];
     private readonly Dictionary<ulong, int> incompleteCopiesByWorker = [];
@@ -45,6 +49,13 @@ internal sealed class PageState
 
     /// <summary>The state.</summary>
     public PlacementSnapshot Snapshot => Source.Snapshot;
+
+    /// <summary>The splits and merges that are requested or running.</summary>
+    public IReadOnlyList<PageSplit> Splits => field ??=
+    [
+        .. SplitProgress.DescribeAll(Snapshot).Take(MaxSplits)
+            .Select(each => new PageSplit(each.Collection, each.Text)),
+    ];
 
     /// <summary>The number of shards on which writes fail.</summary>
     public int UnwritableShardCount { get; }

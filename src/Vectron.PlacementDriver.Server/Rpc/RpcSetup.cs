@@ -65,6 +65,7 @@ internal static class RpcSetup
             .AddSingleton<ClusterService>()
             .AddSingleton<WatchService>()
             .AddSingleton<BackupService>()
+            .AddSingleton<SavedBackupFinder>()
             .AddSingleton<ImportService>()
             .AddSingleton<DryRunService>()
             .AddSingleton<AccessService>()

@@ -31,7 +31,7 @@ internal sealed partial class SimulatedWorker
     /// <param name="keyHash">The hash of the vector's id.</param>
     public RequestOutcome Read(ulong shardId, ulong epoch, ulong keyHash)
     {
-        if ((FindHold(shardId) ?? FindRefusal(shardId, epoch)) is { } refusal)
+        if ((FindHold(shardId, epoch) ?? FindRefusal(shardId, epoch)) is { } refusal)
         {
             return refusal;
         }
@@ -48,7 +48,7 @@ internal sealed partial class SimulatedWorker
 
     /// <summary>Serves a write or a deletion. A follower forwards it to the leader.</summary>
     public RequestOutcome Write(ulong shardId, ulong epoch, VectorWrite write) =>
-        FindHold(shardId)
+        FindHold(shardId, epoch)
         ?? FindRefusal(shardId, epoch)
         ?? (groups.TryWriteThrough(shardId, Id, write) ? RequestOutcome.Served : RequestOutcome.NoLeader);
 
@@ -164,13 +164,23 @@ internal sealed partial class SimulatedWorker
         .Where(each => HasCompleteCopyOf(each.ShardId))
         .Select(each => each.Range);
 
-    // The seal may reach a follower through its group before its list has it.
-    private RequestOutcome? FindHold(ulong shardId) =>
-        Profile.SupportsSplits
-        && FindAssignment(shardId) is { IsRetiring: false } assignment
-        && (assignment.IsSealed || groups.IsSealed(shardId))
-            ? RequestOutcome.Held
-            : null;
+    private RequestOutcome? FindHold(ulong shardId, ulong epoch)
+    {
+        if (FindAssignment(shardId) is not { IsRetiring: false } assignment)
+        {
+            return null;
+        }
+
+        // A prompt worker hurries for the list that a gateway's higher epoch announces.
+        if (Profile.IsPrompt && epoch > assignment.Epoch)
+        {
+            hurriesUntil = lastHeartbeatAt + HurryTime;
+            return RequestOutcome.Held;
+        }
+
+        // The seal may reach a follower through its group before its list has it.
+        return Profile.SupportsSplits && (assignment.IsSealed || groups.IsSealed(shardId)) ? RequestOutcome.Held : null;
+    }
 
     private RequestOutcome? FindRefusal(ulong shardId, ulong epoch)
     {

@@ -23,16 +23,25 @@ namespace Vectron.PlacementDriver.StateMachine.Copies;
 /// </remarks>
 internal static class SearchCopies
 {
+    // A search-only worker connects to a shard's leader once a list names that, so within one heartbeat.
+    private const long ConnectMs = 6_000;
+
+    /// <summary>The <see cref="Shard.SearchCopiesDueUnixMs"/> of a shard that gets its first leader now.</summary>
+    public static long? FindDueTime(PlacementDraft draft) =>
+        draft.FeatureLevel >= Level14.EmptySearchCopies && !draft.SearchOnlyWorkerIds.IsEmpty
+            ? draft.ClockUnixMs + ConnectMs
+            : null;
+
     /// <summary>Whether gateways may search a search-only worker's copy of a shard.</summary>
     public static bool IsRoutable(IPlacementState state, Shard shard, Worker worker) =>
         worker is { IsServing: true, IsDraining: false, MayBeStoppedForMaintenance: false }
         && !SearchOnlyChecks.IsAwaited(state, worker)
-        && !(shard.ReshapeId != 0 && MissesSuccessors(worker))
+        && !(shard is not { ReshapeId: 0, SearchCopiesDueUnixMs: null } && LacksBackfill(worker))
         && !state.GetReplica(shard, worker).IsMarked
         && state.CopyRules.CanSearchCopyBeComplete(state, shard, worker);
 
-    /// <summary>Whether a worker only searches, and gets none of the vectors that a split or merge copies.</summary>
-    public static bool MissesSuccessors(Worker worker) =>
+    /// <summary>Whether a worker only searches, and gets no vector that is older than its connection.</summary>
+    public static bool LacksBackfill(Worker worker) =>
         worker.IsSearchOnly && !worker.Capabilities.Contains(WorkerCapability.Backfill);
 
     /// <summary>Stops counting the copies of former successors, which lower levels took for unwritten.</summary>
@@ -103,25 +112,51 @@ internal static class SearchCopies
             return;
         }
 
-        // A basic worker never reports writes.
-        if (sender.IsBasic)
-        {
-            return;
-        }
-
         foreach (var shardId in sender.ShardIds)
         {
-            if (draft.FindShard(shardId) is { Retiring: false } shard && ShowsShardIsUnwritten(draft, sender, shard))
+            if (draft.FindShard(shardId) is not { Retiring: false } shard)
+            {
+                continue;
+            }
+
+            if (shard.SearchCopiesDueUnixMs is not null)
+            {
+                JudgeFirstWrites(draft, shard);
+            }
+            else if (ShowsShardIsUnwritten(draft, sender, shard))
             {
                 CountAllCopiesAsComplete(draft, shard);
             }
         }
     }
 
+    // Writes that come before the search-only workers have connected never reach them.
+    private static void JudgeFirstWrites(PlacementDraft draft, Shard shard)
+    {
+        var isWritten = CopyProof.GetHighestAppliedIndex(draft, shard) != 0;
+        if (!isWritten && draft.ClockUnixMs < shard.SearchCopiesDueUnixMs)
+        {
+            return;
+        }
+
+        var countedIds = GetIdsByListOrDefaultRule(draft, shard);
+        var connectedIds = countedIds.RemoveAll(id => isWritten || !IsConnected(draft, draft.FindWorker(id)));
+        draft.Put(shard with
+        {
+            SearchCopies = connectedIds.Length == countedIds.Length ? shard.SearchCopies : connectedIds,
+            SearchCopiesDueUnixMs = null,
+        });
+    }
+
+    private static bool IsConnected(PlacementDraft draft, Worker? worker) =>
+        draft.FeatureLevel < Level14.EmptySearchCopies
+        || (worker is { IsServing: true, IsSuspect: false }
+            && draft.ClockUnixMs - worker.RegisteredUnixMs >= ConnectMs);
+
     private static bool ShowsShardIsUnwritten(PlacementDraft draft, Worker sender, Shard shard)
     {
-        // A search-only worker learns of a forming shard only once that is full.
-        if (shard.IsForming && draft.FeatureLevel >= Level14.EmptySearchCopies)
+        // A basic worker never reports writes. A search-only worker learns of a forming shard only once that is full.
+        if (sender.IsBasic || (shard.IsForming && draft.FeatureLevel >= Level14.EmptySearchCopies))
         {
             return false;
         }
@@ -137,7 +172,8 @@ internal static class SearchCopies
         var updated = shard;
         foreach (var workerId in draft.SearchOnlyWorkerIds)
         {
-            updated = WithCopyCountedComplete(draft, updated, draft.FindWorker(workerId)!);
+            var worker = draft.FindWorker(workerId)!;
+            updated = IsConnected(draft, worker) ? WithCopyCountedComplete(draft, updated, worker) : updated;
         }
 
         if (!ReferenceEquals(updated, shard))

@@ -16,9 +16,7 @@ internal static class CopyLimit
     public static CodedMessage? FindObstacle(IPlacementState state, Shard shard, ShardMove move, Worker target)
     {
         // A target that holds up a stalled move would only stall another.
-        var mayBypass = MoveCounts.IsRepair(move.Kind)
-            && !FindShards(state, target.MovingShards).Any(other =>
-                other.Move!.TargetId == target.Id && StalledMoves.WaitsForTarget(state, other));
+        var mayBypass = MoveCounts.IsRepair(move.Kind) && !HoldsUpAMove(state, target);
         foreach (var worker in CopyLoad.FindWorkers(state, shard.LeaderId, move.SourceId, target))
         {
             var load = Sum(state, worker.MovingShards, other => CountsAgainst(other, worker));
@@ -41,6 +39,10 @@ internal static class CopyLimit
         move.RemovesFirst && state.FeatureLevel >= Level14.HeldSlots && state.FindWorker(move.TargetId) is { } target
             ? FindObstacle(state, shard, move, target)
             : null;
+
+    /// <summary>Whether a stalled move waits for this worker as its target.</summary>
+    public static bool HoldsUpAMove(IPlacementState state, Worker target) => FindShards(state, target.MovingShards)
+        .Any(other => other.Move!.TargetId == target.Id && StalledMoves.WaitsForTarget(state, other));
 
     private static int? FindReachedLimit(CopyLoad load, int setting, MoveKind kind, bool mayBypass)
     {

@@ -223,9 +223,12 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.Cancel, needForWrite);
         }
 
-        if (move.IsOverdue(nowUnixMs) && CopyLimit.FindObstacleToRemovalFirst(state, shard, move) is not null)
+        if (move.IsOverdue(nowUnixMs) && CopyLimit.FindObstacleToRemovalFirst(state, shard, move) is { } limit)
         {
-            return new MoveVerdict(MoveAction.Prolong);
+            // A stalled target may never have a slot, and the repair has changed nothing yet. So it is planned anew.
+            return CopyLimit.HoldsUpAMove(state, state.FindWorker(move.TargetId)!)
+                ? new MoveVerdict(MoveAction.Cancel, limit)
+                : new MoveVerdict(MoveAction.Prolong);
         }
 
         return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxMembershipChangeAttempts);

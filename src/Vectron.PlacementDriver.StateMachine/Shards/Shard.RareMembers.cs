@@ -66,6 +66,8 @@ public sealed partial record Shard
 
         public ImmutableArray<ulong>? SearchCopies { get; init; }
 
+        public long? SearchCopiesDueUnixMs { get; init; }
+
         public long? CopyFailedUnixMs { get; init; }
 
         public ReportedGroup? Reported { get; init; }

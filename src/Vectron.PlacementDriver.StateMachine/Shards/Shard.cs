@@ -367,6 +367,14 @@ public sealed partial record Shard
         init => Rare = Rare with { CountDifference = value };
     }
 
+    /// <summary>When the search-only workers will have heard of the first leader; null once that is judged.</summary>
+    [SinceLevel(Level14.EmptySearchCopies)]
+    public long? SearchCopiesDueUnixMs
+    {
+        get => Rare.SearchCopiesDueUnixMs;
+        init => Rare = Rare with { SearchCopiesDueUnixMs = value };
+    }
+
     /// <summary>The host whose replica has no vote; null for none. See <see cref="Moves.Learners"/>.</summary>
     [SinceLevel(Level13.Learners)]
     public ulong? LearnerId { get => Rare.LearnerId; init => Rare = Rare with { LearnerId = value }; }

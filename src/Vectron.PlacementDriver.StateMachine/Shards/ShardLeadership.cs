@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
@@ -116,6 +117,7 @@ internal static class ShardLeadership
         {
             LeaderId = leaderId,
             Bootstrapped = true,
+            SearchCopiesDueUnixMs = shard.Bootstrapped ? shard.SearchCopiesDueUnixMs : SearchCopies.FindDueTime(draft),
 
             // Any new leader ends a requested transfer, even if it is not the preferred one.
             PreferredLeaderId = NoLeader,

@@ -47,6 +47,13 @@ public static class ReshapeReview
             }
         }
 
+        if (reshape.Phase == ReshapePhase.Sealing
+            && state.FeatureLevel >= Level14.ShortSeals
+            && SealedCounts.FindDifference(state, reshape) is { } difference)
+        {
+            return difference;
+        }
+
         if (nowUnixMs < reshape.DeadlineUnixMs)
         {
             return null;

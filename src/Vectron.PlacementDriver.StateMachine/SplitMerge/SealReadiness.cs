@@ -58,14 +58,9 @@ internal static class SealReadiness
             return MessageCode.SealAwaitsWorker.With(lateId);
         }
 
-        if (Array.Find(ListShards(state, reshape), shard => HasUnequalCounts(state, shard)) is { } unequal)
-        {
-            return MessageCode.SealedCopiesUnequal.With(unequal.Id);
-        }
-
         return MayCachedRoutesMissSuccessors(state, reshape)
             ? MessageCode.SealAwaitsRoutes.With()
-            : ReshapeReview.FindLostCondition(state, reshape);
+            : SealedCounts.FindDifference(state, reshape) ?? ReshapeReview.FindLostCondition(state, reshape);
     }
 
     private static Shard[] ListShards(IPlacementState state, ShardReshape reshape) =>
@@ -78,13 +73,8 @@ internal static class SealReadiness
     private static bool HasReached(in Replica replica, ulong goal) =>
         replica.TakesPart && (replica.AppliedIndex >= goal || (!replica.ReportsIndex && !replica.Shard.IsForming));
 
-    private static bool HasUnequalCounts(IPlacementState state, Shard shard) => state.GetReplicas(shard)
-        .Where(replica => replica.ReportsIndex)
-        .GroupBy(replica => replica.AppliedIndex, replica => replica.Worker!.CountVectors(shard.Id))
-        .Any(counts => counts.Distinct().Skip(1).Any());
-
     // Such a worker left the routes when the copying began. It will drop the origins, and have empty successors.
     private static bool MayCachedRoutesMissSuccessors(IPlacementState state, ShardReshape reshape) =>
         state.ClockUnixMs - reshape.StartedUnixMs < RouteGrace.GetDurationMs(state)
-        && state.AllWorkers.Any(SearchCopies.MissesSuccessors);
+        && state.AllWorkers.Any(SearchCopies.LacksBackfill);
 }

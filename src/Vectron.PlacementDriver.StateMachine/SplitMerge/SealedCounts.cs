@@ -50,6 +50,17 @@ internal static class SealedCounts
         return copied == expected ? null : MessageCode.SuccessorsDoNotAddUp.With(copied, expected);
     }
 
+    /// <summary>Names a shard whose copies have different counts at one index. No wait can mend that.</summary>
+    public static CodedMessage? FindDifference(IPlacementState state, ShardReshape reshape)
+    {
+        var id = reshape.Origins.Concat(reshape.Successors).FirstOrDefault(id =>
+            state.FindShard(id) is { } shard
+            && state.GetReplicas(shard).Where(replica => replica.ReportsIndex)
+                .GroupBy(replica => replica.AppliedIndex, replica => Count(state, shard, replica.WorkerId))
+                .Any(counts => counts.OfType<long>().Distinct().Skip(1).Any()));
+        return id == 0 ? null : MessageCode.SealedCopiesUnequal.With(id);
+    }
+
     private static bool HasEqualCopies(IPlacementState state, Shard origin)
     {
         var indexes = state.GetReplicas(origin).Where(each => each.ReportsIndex).Select(each => each.AppliedIndex);

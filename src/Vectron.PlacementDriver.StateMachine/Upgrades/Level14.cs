@@ -45,7 +45,7 @@ internal static class Level14
     /// <summary>A seal waits until all replicas have caught up, and is lifted after 20 s.</summary>
     public const int ShortSeals = 14;
 
-    /// <summary>A search-only worker's copy of a forming shard never counts as complete.</summary>
+    /// <summary>A search-only worker's copy counts only if it had time to connect before the first vector.</summary>
     public const int EmptySearchCopies = 14;
 
     /// <summary>A split needs room by the estimate of its disk, and in the search-only workers' list.</summary>

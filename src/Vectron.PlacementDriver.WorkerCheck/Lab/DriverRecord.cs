@@ -27,6 +27,9 @@ internal sealed class DriverRecord(int id, string grpcAddress, string raftAddres
     /// <summary>What the worker announced, or null if it has not registered since its last start.</summary>
     public IReadOnlyList<string>? Capabilities => registration?.Capabilities;
 
+    /// <summary>The size that the worker sent for its disk; 0 for none, or if it has not registered.</summary>
+    public long DiskBytes => registration?.DiskBytes ?? 0;
+
     /// <summary>The id that the worker sent for its disk; empty for none, or if it has not registered.</summary>
     public string DataIncarnation => registration?.DataIncarnation ?? "";
 

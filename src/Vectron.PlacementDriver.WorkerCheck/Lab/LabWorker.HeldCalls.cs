@@ -23,6 +23,13 @@ internal sealed partial class LabWorker
         ];
     }
 
+    /// <summary>Sends a write that a seal may hold, and returns whether the worker has acknowledged it.</summary>
+    public async Task<bool> TryHeldWriteAsync(ulong shard, ulong epoch, Point point)
+    {
+        var store = new StoreRequest { ShardId = shard, ShardEpoch = epoch, Vector = point };
+        return (await GetStatusAsync(options => Client.StoreVectorAsync(store, options))).StatusCode == StatusCode.OK;
+    }
+
     /// <summary>Starts a stream, as a gateway does for a large upsert. Each chunk is sent once it is there.</summary>
     public HeldCall StartLargeUpsert(ulong shard, ulong epoch, params Task<Point[]>[] chunks) =>
         new("a large upsert", StreamAsync(shard, epoch, chunks));

@@ -34,6 +34,7 @@ internal sealed record Recipe(IReadOnlyList<int> Changes, Func<WorkerLab, Judge,
             new([11], ThresholdsRecipe.RunAsync),
             new([16], RejoinRecipe.RunAsync),
             new([18], LearnerRecipe.RunAsync),
+            new([20], CountRecipe.RunAsync),
             new([21], SplitRecipe.RunAsync),
         ];
     }

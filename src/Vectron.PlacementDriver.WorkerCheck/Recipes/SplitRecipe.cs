@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.WorkerCheck.Recipes;
 
 /// <summary>
 /// Change 21, with the counts of change 20. One worker begins to split a shard in two, which is called off after the
-/// seal. It then splits that shard in four, and is killed while it copies, after the seal, and after the routes have
-/// changed.
+/// seal, and is killed. It then splits that shard in four, and is killed while it copies, after the seal, and after the
+/// routes have changed.
 /// </summary>
 internal sealed class SplitRecipe(WorkerLab lab, LabWorker worker, Judge judge)
 {
@@ -34,6 +34,8 @@ internal sealed class SplitRecipe(WorkerLab lab, LabWorker worker, Judge judge)
     private readonly TaskCompletionSource<Point[]> lateChunk = new();
     private readonly List<HeldCall> calls = [];
 
+    private RacingWrites? racingWrites;
+
     // Begins each symptom.
     private string phase = "before a split";
 
@@ -53,8 +55,8 @@ internal sealed class SplitRecipe(WorkerLab lab, LabWorker worker, Judge judge)
         // The split that is called off.
         ExpectCountsAsync,
         () => BeginAsync(parts: 2), ExpectEachVectorOnceAsync, OpenLargeUpsertAsync,
-        SealAsync, CallWithBothEpochsAsync,
-        CallOffAsync, RetryWriteAsync, ExpectEachVectorOnceAsync,
+        SealBesideWritesAsync, CallWithBothEpochsAsync,
+        CallOffAsync, RetryWriteAsync, KillAfterCallOffAsync, ExpectEachVectorOnceAsync,
 
         // The split that succeeds.
         () => BeginAsync(parts: 4), KillDuringCopyAsync, () => ChangeOriginAsync(deleted: 3, updated: 4, added: 101),
@@ -95,6 +97,12 @@ internal sealed class SplitRecipe(WorkerLab lab, LabWorker worker, Judge judge)
             async () => await worker.GetAsync(Origin, point.Id) is not null);
     }
 
+    private Task SealBesideWritesAsync()
+    {
+        racingWrites = new RacingWrites(worker, list.Origin.Epoch);
+        return SealAsync();
+    }
+
     private Task SealAsync()
     {
         phase = "after the seal";
@@ -123,6 +131,16 @@ internal sealed class SplitRecipe(WorkerLab lab, LabWorker worker, Judge judge)
     {
         var isWritten = await worker.TryWriteAllAsync(Origin, [contents.Put(0)], AcceptedWriteLimit);
         Expect(isWritten, "the origin takes no write");
+    }
+
+    // The store says that the seal is lifted, and the replay begins before it.
+    private async Task KillAfterCallOffAsync()
+    {
+        Expect(!await racingWrites!.IsRefusedWriteStoredAsync(), "the origin has a write that it refused");
+        phase = "after a split is called off, and a kill";
+        await RestartAsync();
+        Expect(!await racingWrites.IsRefusedWriteStoredAsync(), "the replay applies a write that the seal had refused");
+        await racingWrites.DeleteAsync();
     }
 
     // The successors already have these vectors, and a queue of the changes would not survive the kill.

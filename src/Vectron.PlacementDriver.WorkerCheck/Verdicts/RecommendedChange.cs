@@ -14,7 +14,10 @@ internal sealed record RecommendedChange(int Number, string Section, string Effe
     public const string OptionalPage = "docs/appendices/optional-worker-changes.md";
 
     /// <summary>The numbers of <see cref="All"/>, for people.</summary>
-    public const string Numbers = "1 to 16, 18, or 21";
+    public const string Numbers = "1 to 16, 18, 20, or 21";
+
+    /// <summary>Stands for the capability that change 20 lacks. An unchanged worker claims a constant size.</summary>
+    public const string TrueDiskSize = "the size of its disk";
 
     private const string LostVectors = "prevent-lost-vectors";
     private const string Crashes = "prevent-crashes";
@@ -45,6 +48,11 @@ internal sealed record RecommendedChange(int Number, string Section, string Effe
         {
             Capability = "learner",
             Risk = "A move could crash a worker, or stop a shard.",
+        },
+        new(20, "change-20-sizes", "shard_metrics has the true number of vectors, also after a restart")
+        {
+            Capability = TrueDiskSize,
+            Risk = "A sound copy could look damaged, and no split would begin.",
         },
         new(21, "change-21-splits", "a split holds calls, survives kills, and keeps each vector once")
         {

@@ -47,6 +47,9 @@ internal enum Excuse
     /// <summary>A move counted on a worker with a closed port. The driver cannot know that it stays closed.</summary>
     PortMayBeOpen,
 
+    /// <summary>A restored backup lacked later workers or shards, or the workers restarted in its freeze.</summary>
+    OutdatedBackup,
+
     /// <summary>A job waits for a worker that does not exist, and <c>doctor</c> has advice.</summary>
     MissingWorker,
 

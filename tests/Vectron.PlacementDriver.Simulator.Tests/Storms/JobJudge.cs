@@ -114,7 +114,11 @@ internal sealed class JobJudge(StormRun run, Storm storm, FaultPlayer faults)
             return;
         }
 
-        if (HealthReport.Of(run.State).Findings.Any(finding => HasAdviceFor(finding, shard)))
+        var findings = HealthReport.Of(run.State).Findings;
+        var hasAdvice = excuse == Excuse.OutdatedBackup
+            ? findings.Any(finding => finding.CheckName == "frozen" && NamesAWayOut(finding.Advice))
+            : findings.Any(finding => HasAdviceFor(finding, shard));
+        if (hasAdvice)
         {
             run.Allow(excuse);
             return;
@@ -122,6 +126,10 @@ internal sealed class JobJudge(StormRun run, Storm storm, FaultPlayer faults)
 
         run.Fail(Promise.NothingStaysStuck, $"{problem}, and doctor has no advice", $"{details}; {excuse}");
     }
+
+    private static bool NamesAWayOut(string advice) =>
+        advice.Contains("newer backup", StringComparison.Ordinal)
+        || advice.Contains("disasters.md#all-workers-are-down", StringComparison.Ordinal);
 
     // A finding without shards and workers is about the whole cluster, or about a collection.
     private static bool HasAdviceFor(Finding finding, Shard shard) =>

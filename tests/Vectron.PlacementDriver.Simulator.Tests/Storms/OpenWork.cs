@@ -53,9 +53,11 @@ internal sealed class OpenWork
     /// <summary>Says what a shard lacks that no driver can give it; null if it lacks nothing.</summary>
     public Excuse? FindExcuse(Shard shard)
     {
-        if (storm.State.Freeze is not null)
+        if (storm.State.Freeze is { } freeze)
         {
-            return storm.Processes.All(Absences.IsConnected) ? null : Excuse.MissingWorker;
+            return storm.Processes.Any(process => IsUnknownOrRestarted(process, freeze.SinceUnixMs))
+                ? Excuse.OutdatedBackup
+                : storm.Processes.All(Absences.IsConnected) ? null : Excuse.MissingWorker;
         }
 
         var members = shard.Replicas.Select(storm.FindProcess).OfType<WorkerProcess>().ToArray();
@@ -156,6 +158,12 @@ internal sealed class OpenWork
         && !Usable.Any(other => other != process && other.Worker.Profile.Zone == process.Worker.Profile.Zone);
 
     private bool CanDoWithoutOneWorker() => Usable.Count() > storm.ActiveShards.Max(shard => shard.ReplicationFactor);
+
+    private bool IsUnknownOrRestarted(WorkerProcess process, long frozenUnixMs) =>
+        process is { IsUp: true, Worker.Disk.Directories.Count: > 0 }
+        && (storm.State.FindWorker(process.Id) is not { } worker
+            || worker.RegisteredUnixMs > frozenUnixMs
+            || process.Worker.Disk.Directories.Keys.Any(id => storm.State.FindShard(id) is null));
 
     // Such a worker is known to run, so only its connection is missing.
     private bool LeadsUnreached(WorkerProcess process) => process.IsCutOff

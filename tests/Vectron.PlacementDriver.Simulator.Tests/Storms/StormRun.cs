@@ -211,6 +211,14 @@ internal sealed partial class StormRun
             return;
         }
 
+        // Such a worker was registered after the backup, and does not announce has_data.
+        if (storm.Cluster.Steps.Any(step => step.Fault == DriverFault.Restore)
+            && text.Contains("because its disk has the old id", StringComparison.Ordinal))
+        {
+            Allow(Excuse.OutdatedBackup);
+            return;
+        }
+
         if (ActiveShards.Any(shard => shard.Move is { } move && move.IsByHand(State)
             && text.Contains($"{shard.Id} added member ", StringComparison.Ordinal)
             && text.Contains($"while member {move.SourceId} was down", StringComparison.Ordinal)))

@@ -29,10 +29,27 @@ public sealed class SearchCopiesTests
         Scrub();
         IsRouted.Should().BeFalse("a write may not have been reported yet");
 
-        Report(index: 0);
+        LetItConnect();
         Report(index: 150);
 
         IsRouted.Should().BeTrue();
+    }
+
+    [Fact]
+    public void FirstWrites_BeforeTheWorkerCanHaveHeardOfTheLeader_LeaveItsCopyOut()
+    {
+        Start();
+        cluster.CreateCollection("docs");
+        cluster.UnixMs += 10_000;
+        Report(index: 0);
+        SendSearchOnlyHeartbeat();
+        Scrub();
+        (IsRouted, Problem).Should().Be((false, null));
+
+        Report(index: 150);
+
+        IsRouted.Should().BeFalse();
+        Problem.Should().Contain("may have missed writes to shard 1");
     }
 
     [Fact]
@@ -87,7 +104,8 @@ public sealed class SearchCopiesTests
         Report(index: 0);
 
         Restart(restartedId);
-        Report(index: 0);
+        LetItConnect();
+        LetItConnect();
         Report(index: 150);
         SendSearchOnlyHeartbeat();
         Scrub();
@@ -241,8 +259,16 @@ public sealed class SearchCopiesTests
     {
         Start();
         cluster.CreateCollection("docs");
+        Report(index: 0);
+        LetItConnect();
         Report(index: 150);
         SendSearchOnlyHeartbeat();
+    }
+
+    private void LetItConnect()
+    {
+        cluster.UnixMs += 6_000;
+        Report(index: 0);
     }
 
     private void Start(params string[] capabilities)

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Copies;
 using Vectron.PlacementDriver.Planning.Goals;
 using Vectron.PlacementDriver.Planning.Scheduling;
@@ -44,6 +45,22 @@ public sealed class RequestedSplitTests
         (widths.Max() - widths.Min()).Should().BeLessThan(10);
         Cluster.Current.Collections["docs"].ChosenShards.Should().Be(after);
         Check(after).Verdict.Should().Be(GoalVerdict.Reached);
+    }
+
+    [Fact]
+    public void Progress_ShowsTheShardsThatAreDone_AndTheVectorsThatAreCopied()
+    {
+        scenario = Create(shardCount: 2);
+        Cluster.Apply(new UpdateSettings([new SettingValue("max_reshapes", 1)]));
+        Request(4);
+        SplitProgress.DescribeAll(Cluster.Current).Should().ContainSingle().Which.Text
+            .Should().Match("*'docs' is being split into 4 shards: 0 of 2 old shards done, 0 of 10000*scrub*");
+
+        scenario.StartPlannedReshapes();
+        scenario.CountLostVectors = (_, shard) => shard.IsForming ? 2_000 : 0;
+        scenario.SendAllHeartbeats();
+
+        Check(4).Reason.Should().StartWith("0 of 2 old shards done, 1000 of 10000 vectors copied; the split of shard");
     }
 
     [Fact]

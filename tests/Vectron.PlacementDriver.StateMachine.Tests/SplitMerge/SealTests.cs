@@ -116,6 +116,17 @@ public sealed class SealTests
         Cluster.Shard(2).SearchCopies!.Value.Should().BeEmpty();
     }
 
+    [Fact]
+    public void CountsThatDifferUnderTheSeal_LiftItAtOnce()
+    {
+        scenario.CatchUp();
+        scenario.CountLostVectors = (id, shard) => id == 3 && shard.Id == 1 ? 1 : 0;
+
+        scenario.SendAllHeartbeats();
+
+        ReshapeReview.FindReshapesToAbort(Cluster.Current, Cluster.UnixMs).Should().Equal(1);
+    }
+
     private void ShouldWaitFor(string cause)
     {
         Cluster.Shard(1).Sealed.Should().BeFalse();

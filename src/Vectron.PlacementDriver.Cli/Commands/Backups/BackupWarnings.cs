@@ -1,4 +1,6 @@
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 
@@ -32,6 +34,18 @@ internal static class BackupWarnings
         if (DescribeFormatLimits(backup.Version) is { } limits)
         {
             CommandOutput.WriteNote($"warning: {backup.File} has the older format {backup.Version}, which drops {limits}");
+        }
+    }
+
+    /// <summary>Warns if the node's folder has a newer backup of the same cluster.</summary>
+    public static void ShowNewer(BackupSummary backup, IEnumerable<SavedBackup> saved)
+    {
+        if (saved.FirstOrDefault(each => each.ClusterUid == backup.ClusterUid && each.AppliedIndex > backup.Index)
+            is { } newer)
+        {
+            CommandOutput.WriteNote(
+                $"warning: the node has a newer backup of this cluster: {VisibleText.Of(newer.Path)}, taken at "
+                + $"{Display.FormatTime(newer.ClockUnixMs)}. An older one lacks the later collections and splits");
         }
     }
 

@@ -36,6 +36,7 @@ internal static class RestoreCommand
         BackupWarnings.ShowBeforeRestore(backup, TimeProvider.System);
         var size = ToSize(backup.Counts);
         var target = (await session.Admin.CanRestoreAsync(size, backup.Version, call: null, cancellationToken)).Value;
+        BackupWarnings.ShowNewer(backup, target.NewestBackups);
         if (session.Get(ChangeCommand.DryRun))
         {
             return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, Restored: null);

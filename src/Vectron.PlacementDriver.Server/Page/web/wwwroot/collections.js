@@ -18,6 +18,11 @@ function sizeColumn(key, title, format) {
   };
 }
 
+function describeShards(row) {
+  const isSplitting = store.splits.some(split => split.collection === row.name);
+  return html`<span class="pair">${row.shards}${isSplitting && html`<small class="muted">changing</small>`}</span>`;
+}
+
 /** The Collections view: a searchable table of all collections. */
 export function Collections() {
   const [search, setSearch] = bindParameter("find");
@@ -36,7 +41,7 @@ export function Collections() {
     { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", showOnNarrowScreen: true,
       sortValue: row => row.name, cell: row => html`<b><${Name} text=${row.name} /></b>` },
     { key: "worst", title: "Worst shard", width: "minmax(7rem, 1fr)", showOnNarrowScreen: true, sortValue: row => LEVELS_WORST_FIRST.indexOf(row.worstLevel), cell: row => html`<${ShardStatusBadge} level=${row.worstLevel} />` },
-    { key: "shards", title: "Shards", width: "minmax(4.5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: row => row.shards, cell: row => row.shards },
+    { key: "shards", title: "Shards", width: "minmax(4.5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: row => row.shards, cell: describeShards },
     ...(store.collectionSizes.size ? sizeColumns : []),
     { key: "led", title: "Led", width: "minmax(4rem, .6fr)", alignRight: true, sortValue: row => row.shardsWithLeader, cell: row => row.shardsWithLeader },
     { key: "factor", title: "Replicas", width: "minmax(5rem, .6fr)", alignRight: true, sortValue: row => row.factor, cell: row => row.factor },

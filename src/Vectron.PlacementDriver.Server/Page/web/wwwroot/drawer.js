@@ -6,7 +6,7 @@ import { selectItem } from "./route.js";
 import { Banner } from "./banner.js";
 import { Advice } from "./advice.js";
 import { ActivityLink, MissingCollection } from "./history.js";
-import { ShardStatusBadge, Figure, Meter, WorkerStatusBadge } from "./parts.js";
+import { ShardStatusBadge, Figure, Meter, Splits, WorkerStatusBadge } from "./parts.js";
 
 const MAX_LISTED_SHARDS = 200;
 const POLL_PAUSE_MS = 1000;
@@ -164,8 +164,9 @@ function WorkerDetails({ id }) {
 function CollectionDetails({ id }) {
   const collection = store.collections.get(id);
   if (!collection) return html`<${MissingCollection} key=${id} name=${id} />`;
-  const { byCollection, levels } = model();
+  const { byCollection, formingByCollection, levels } = model();
   const shards = byCollection.get(id) ?? [];
+  const forming = formingByCollection.get(id);
   return html`
     <h2 id="drawer-title">${collection.name}</h2>
     <dl class="facts">
@@ -177,9 +178,13 @@ function CollectionDetails({ id }) {
       <dt>Required capabilities</dt><dd>${collection.capabilities.join(", ") || "none"}</dd>
       <dt>Deletion</dt><dd>${collection.isProtected ? "protected" : "not protected"}</dd>
     </dl>
+    <${Splits} splits=${store.splits.filter(split => split.collection === id)} />
     <${ActivityLink} collection=${id} />
     <h3>${formatCount(shards.length, "shard")}</h3>
-    <${ShardLinks} shards=${shards} levels=${levels} />`;
+    <${ShardLinks} shards=${shards} levels=${levels} />
+    ${forming && html`
+      <h3>${formatCount(forming.length, "forming shard")}</h3>
+      <${ShardLinks} shards=${forming} levels=${levels} />`}`;
 }
 
 /** Links to the given shards. A star marks each shard that the worker with `workerId` leads. */

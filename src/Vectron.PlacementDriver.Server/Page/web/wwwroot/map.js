@@ -3,7 +3,7 @@ import { store } from "./store.js";
 import { LEVEL_DESCRIPTIONS, model, formatCount, formatSize, matchesShardId } from "./model.js";
 import { bindParameter, selectItem } from "./route.js";
 import { useIsNarrowScreen, useVirtualRows } from "./virtual.js";
-import { LevelBar, Name, SearchField } from "./parts.js";
+import { LevelBar, Name, SearchField, Splits } from "./parts.js";
 
 const SHARDS_PER_LINE = 64;
 const SHARDS_PER_NARROW_LINE = 8;
@@ -27,10 +27,10 @@ export function ShardMap({ selectedId }) {
   const [requestedOrder, setOrder] = bindParameter("sort");
   const order = SIZE_ORDERS.includes(requestedOrder) ? requestedOrder : "";
   const [activeId, setActiveId] = useState(null);
-  const { byCollection, levels, counts } = model();
+  const { levels, counts } = model();
   const shardsPerLine = isNarrowScreen ? SHARDS_PER_NARROW_LINE : SHARDS_PER_LINE;
   const shardFilter = levelFilter && (shard => levels.get(shard.id) === levelFilter);
-  const lines = buildLines(byCollection, order, search.trim().toLowerCase(), shardsPerLine, shardFilter);
+  const lines = buildLines(order, search.trim().toLowerCase(), shardsPerLine, shardFilter);
   const lineHeight = isNarrowScreen ? 72 : 54;
   const { scroller, virtualizer } = useVirtualRows(lines, line => line.key, lineHeight);
   const items = virtualizer.getVirtualItems();
@@ -64,8 +64,9 @@ export function ShardMap({ selectedId }) {
           <option value="">name</option>
           ${SIZE_ORDERS.map(key => html`<option key=${key} value=${key}>most ${key} in a shard</option>`)}
         </select></label>`}
-      <p class="muted" role="status">${formatCount(lines.reduce((sum, line) => sum + line.shards.length, 0), "shard")}</p>
+      <p class="muted" role="status">${describeCounts(lines, levels)}</p>
     </div>
+    <${Splits} splits=${store.splits} />
     ${!lines.length ? html`<p class="empty card">${store.shards.size ? "No shard matches." : "There is no shard yet: create a collection."}</p>` : html`
     <div class="map card">
       <div class="scroll" role="grid" aria-label="Map of the shards over the key space" aria-rowcount=${lines.length} ref=${scroller} tabindex="0"
@@ -82,6 +83,13 @@ export function ShardMap({ selectedId }) {
       ${" "}It shows the shard's id, or its last ${SHORT_ID_DIGITS} digits, above the workers that hold its replicas.
       ${" "}The leader is underlined, and a replica that is not live is in a white box.
       ${" "}A shard without a leader is striped.</p>`;
+}
+
+function describeCounts(lines, levels) {
+  const shards = lines.flatMap(line => line.shards);
+  const formingCount = shards.filter(shard => levels.get(shard.id) === "forming").length;
+  const forming = formingCount ? `, and ${formingCount.toLocaleString("en")} forming` : "";
+  return `${formatCount(shards.length - formingCount, "shard")}${forming}`;
 }
 
 function Line({ line, index, top, height, levels, highlightedWorkerId, activeId, selectedId, onOpen, onActivate }) {
@@ -134,10 +142,11 @@ function sortNames(byCollection, order) {
   return names.sort((a, b) => largest.get(b) - largest.get(a));
 }
 
-function buildLines(byCollection, order, search, shardsPerLine, shardFilter) {
+/** Returns the lines to draw. The new shards of a split or merge get lines of their own, below the old ones. */
+function buildLines(order, search, shardsPerLine, shardFilter) {
+  const { byCollection, formingByCollection } = model();
   const lines = [];
-  for (const name of sortNames(byCollection, order)) {
-    const allShards = byCollection.get(name);
+  const addLines = (name, allShards, noun) => {
     const found = name.toLowerCase().includes(search)
       ? allShards
       : allShards.filter(shard => matchesShardId(shard, search));
@@ -145,10 +154,16 @@ function buildLines(byCollection, order, search, shardsPerLine, shardFilter) {
     for (let startIndex = 0; startIndex < shards.length; startIndex += shardsPerLine) {
       const lineShards = shards.slice(startIndex, startIndex + shardsPerLine);
       lines.push({
-        key: `${name}/${startIndex}`, name, shards: lineShards,
-        note: shards.length <= shardsPerLine ? formatCount(allShards.length, "shard") : `from ${lineShards[0].s.slice(0, 8)}…`,
+        key: `${name}/${noun}/${startIndex}`, name, shards: lineShards,
+        note: shards.length <= shardsPerLine
+          ? formatCount(allShards.length, noun)
+          : `from ${lineShards[0].s.slice(0, 8)}…`,
       });
     }
+  };
+  for (const name of sortNames(byCollection, order)) {
+    addLines(name, byCollection.get(name), "shard");
+    if (formingByCollection.has(name)) addLines(name, formingByCollection.get(name), "forming shard");
   }
   return lines;
 }

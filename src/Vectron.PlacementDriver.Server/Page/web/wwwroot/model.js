@@ -28,18 +28,26 @@ function buildModel() {
   const leaderCountByWorker = new Map();
   const byCollection = new Map();
   for (const name of store.collections.keys()) byCollection.set(name, []);
+  const formingByCollection = new Map();
   const movingShards = [];
   for (const shard of store.shards.values()) {
     levels.set(shard.id, toLevel(shard.h));
     if (shard.m) movingShards.push(shard);
     if (shard.gone) continue;
     if (shard.led) leaderCountByWorker.set(shard.l, (leaderCountByWorker.get(shard.l) ?? 0) + 1);
-    byCollection.get(shard.c)?.push(shard);
+    if (shard.h !== "forming") byCollection.get(shard.c)?.push(shard);
+    else if (formingByCollection.has(shard.c)) formingByCollection.get(shard.c).push(shard);
+    else formingByCollection.set(shard.c, [shard]);
   }
-  for (const shards of byCollection.values()) shards.sort((a, b) => (a.s < b.s ? -1 : 1));
+  for (const shards of [...byCollection.values(), ...formingByCollection.values()]) {
+    shards.sort((a, b) => (a.s < b.s ? -1 : 1));
+  }
   const counts = Object.fromEntries(Object.entries(store.health.shards).map(([status, n]) => [toLevel(status), n]));
   counts.retiring = store.health.retiring ?? 0;
-  return { version: store.version, counts, levels, leaderCountByWorker, byCollection, movingShards, problems: getProblems() };
+  return {
+    version: store.version, counts, levels, leaderCountByWorker, byCollection, formingByCollection, movingShards,
+    problems: getProblems(),
+  };
 }
 
 function toLevel(status) {

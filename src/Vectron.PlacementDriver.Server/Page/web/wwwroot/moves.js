@@ -1,5 +1,5 @@
 import { html } from "./vendor.js";
-import { isUnavailable } from "./store.js";
+import { store, isUnavailable } from "./store.js";
 import { formatElapsed, formatCount, model, formatCompact } from "./model.js";
 import { usePolledAnswer } from "./polling.js";
 import { bindParameter, selectItem } from "./route.js";
@@ -56,7 +56,11 @@ export function Moves() {
     </div>
     <${Grid} label="Moves" columns=${columns} rows=${rows} rowKey=${shard => shard.id}
       onOpen=${shard => selectItem(shard.id)}
-      emptyText=${movingShards.length ? "No move matches." : "No moves in progress."} />`;
+      emptyText=${movingShards.length ? "No move matches." : describeNoMoves()} />`;
+}
+
+function describeNoMoves() {
+  return store.splits.length ? "No replica moves, but a split or merge is under way." : "No moves in progress.";
 }
 
 /** Returns the completed percentage of the present run of moves; null if none is running or pending. */

@@ -18,6 +18,12 @@ export function SearchField({ value, onInput, placeholder }) {
     onInput=${event => onInput(event.target.value)} /></label>`;
 }
 
+/** Says how far each of the splits and merges has come. */
+export function Splits({ splits }) {
+  return splits.length > 0 && html`<ul class="findings splits" aria-label="Splits and merges">
+    ${splits.map(({ text }, index) => html`<li key=${index}>${text}</li>`)}</ul>`;
+}
+
 /** A shard's status as a badge. */
 export function ShardStatusBadge({ level }) {
   return html`<span class="badge" data-level=${level} title=${LEVEL_DESCRIPTIONS[level]}><span aria-hidden="true">${SYMBOL_BY_LEVEL[level]}</span> ${level.replace("_", " ")}</span>`;

@@ -3,7 +3,7 @@ export const store = {
   connected: false, loaded: false, updatedAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
   health: null, node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), events: [],
   shardSizes: new Map(), collectionSizes: new Map(), samples: [], hasSeenQueries: false, version: 0,
-  currentUntil: 0,
+  currentUntil: 0, splits: [],
 };
 
 // A node sends a message at least every five seconds, even if nothing has changed.
@@ -104,6 +104,7 @@ function applyChange(change) {
     loaded: true, connected: true, updatedAt: Date.now(), revision: change.revision ?? 0, clock: change.clock ?? 0,
     cluster: change.cluster ?? 0, uid: change.uid ?? "", featureLevel: change.featureLevel ?? 1, health: change.health, node: change.node, members: change.members ?? [],
   });
+  store.splits = change.splits ?? [];
   // A node that does not serve still sends messages, but its state stands still.
   store.currentUntil = isUnavailable() ? Math.max(store.currentUntil, change.stateClock ?? 0) : store.clock;
   const samples = (change.samples ?? []).map(({ at, rate = 0, queries = 0 }) => ({ at: at / 1000, rate, queries }));
