@@ -225,6 +225,8 @@ public static class Checks
         IsAboutSetup = true,
     });
 
+    public static readonly CheckDefinition PoolMembers = Add(new("pool-members", Harmless));
+
     public static readonly CheckDefinition Room = Add(new("room", Harmless)
     {
         IsClusterWide = true,

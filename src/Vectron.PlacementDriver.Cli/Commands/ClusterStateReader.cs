@@ -25,7 +25,6 @@ internal static class ClusterStateReader
     {
         await VersionGuard.CheckClusterAsync(session, cancellationToken);
         var request = CreateSummaryRequest();
-        request.Sizes = showsCollections;
         request.Rules = showsCollections;
         return await session.Client.GetPictureAsync(request, call: null, cancellationToken);
     }

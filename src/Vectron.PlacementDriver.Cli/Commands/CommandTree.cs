@@ -73,6 +73,7 @@ internal static class CommandTree
             CertsCommand.Build(),
             AccessCommand.Build(),
             WorkersCommand.Build(),
+            PoolsCommand.Build(),
             CollectionsCommand.Build(),
             ShardsCommand.Build(),
             RouteCommand.Build(),

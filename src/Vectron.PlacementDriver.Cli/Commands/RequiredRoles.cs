@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Vectron.PlacementDriver.Cli.Commands.Collections;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
@@ -16,6 +17,7 @@ internal static class RequiredRoles
         var group = (parsed.CommandResult.Parent as CommandResult)?.Command.Name;
         return (group, command.Name) switch
         {
+            _ when parsed.GetResult(PlacementRuleOptions.Pool) is not null => "operator",
             ("collections", "create" or "delete" or "protect" or "unprotect") or ("placement", "set") =>
                 "tenant-admin or operator",
             (_, "backup") => "backup or operator",

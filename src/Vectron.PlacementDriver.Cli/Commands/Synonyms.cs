@@ -7,7 +7,8 @@ internal static class Synonyms
 {
     private const string Show = "(?:get|list|ls|show|describe)";
     private const string Verbs = $"{Show}|create|delete|remove|rm|add|set|drain|undrain|uncordon";
-    private const string Subjects = "(?:member|node|worker|collection|shard|move|setting|backup)s?|leader|placement|scheduling|history|status|plan";
+    private const string Subjects =
+        "(?:member|node|worker|collection|shard|move|pool|setting|backup)s?|leader|placement|scheduling|history|status|plan";
 
     // A pattern matches only at the start of the command line. Each rule applies to the result of the previous rule,
     // so the order matters: "get nodes" becomes "nodes get", then "members get", and at last "members".
@@ -28,7 +29,7 @@ internal static class Synonyms
 
         // Use this program's names for subjects and for etcdctl's commands.
         ("(?:member|nodes?)", "members"),
-        ("(collection|shard|move|setting)", "$1s"),
+        ("(collection|shard|move|pool|setting)", "$1s"),
         ("move-leader", "leader transfer"),
         ("endpoint status", "members"),
         ("endpoint health", "status"),
@@ -42,7 +43,7 @@ internal static class Synonyms
         ("shards describe", "explain"),
         ($"settings {Show}", "settings get"),
         ($"placement {Show}", "placement show"),
-        ($"(members|shards|moves|leader|scheduling|history|status|plan) {Show}", "$1"),
+        ($"(members|shards|moves|pools|leader|scheduling|history|status|plan) {Show}", "$1"),
 
         // With a name or id, "collections get docs" becomes "shards docs". Without one, it only lists the collections.
         (@"collections (?:get|describe|info) (\S+)", "shards $1"),
@@ -54,7 +55,7 @@ internal static class Synonyms
         ("workers (drain|undrain|uncordon|maintenance|remove|delete|rm|disk-lost|disk-sound|confirm)", "worker $1"),
         ("workers decommission", "worker decommission"),
         ("worker uncordon", "worker undrain"),
-        ("(members|worker) (?:delete|rm)", "$1 remove"),
+        ("(members|worker|pools) (?:delete|rm)", "$1 remove"),
         ("collections (?:remove|rm)", "collections delete"),
         ("collections add", "collections create"),
         ("(members|workers?|collections|moves|leader|scheduling|freeze|plan|settings|placement) help", "$1 --help"),

@@ -23,6 +23,7 @@ namespace Vectron.PlacementDriver.Cli.Output;
 [JsonSerializable(typeof(MovesReport))]
 [JsonSerializable(typeof(PlacementReport))]
 [JsonSerializable(typeof(PlanReport))]
+[JsonSerializable(typeof(PoolsReport))]
 [JsonSerializable(typeof(RepairReport))]
 [JsonSerializable(typeof(RestoreReport))]
 [JsonSerializable(typeof(RevocationReport))]

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -20,10 +21,11 @@ internal sealed record CollectionReport(
     ImmutableArray<string> UseZones,
     ImmutableArray<string> AvoidZones,
     long? Vectors,
-    long? Bytes) : Report
+    long? Bytes,
+    string Pool) : Report
 {
     private PlacementReport Placement =>
-        new(Name, ChangeSummary: "", ReplicationFactor, RequiredCapabilities, UseZones, AvoidZones);
+        new(Name, ChangeSummary: "", ReplicationFactor, RequiredCapabilities, UseZones, AvoidZones, Pool);
 
     /// <summary>Creates the report.</summary>
     public static CollectionReport Of(CollectionsReport.CollectionRow row, PlacementRules rules) => new(
@@ -40,7 +42,8 @@ internal sealed record CollectionReport(
         [.. rules.UseZones],
         [.. rules.AvoidZones],
         row.Vectors,
-        row.Bytes);
+        row.Bytes,
+        PoolsCommand.GetName(rules));
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -28,6 +29,7 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
             "vectors#", "size#", "created", "");
         foreach (var collection in Collections)
         {
+            var pool = collection.Pool is null or PoolsCommand.DefaultPool ? "" : $"pool {collection.Pool}";
             var protection = collection.DeleteProtected ? "protected" : "";
             table.AddTextRow(
                 collection.Name,
@@ -40,7 +42,7 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
                 Display.FormatCountOrDash(collection.Vectors),
                 Display.FormatBytesOrDash(collection.Bytes),
                 Display.FormatTime(collection.CreatedUnixMs),
-                protection);
+                string.Join(", ", new[] { protection, pool }.Where(remark => remark.Length > 0)));
         }
 
         Display.WriteTable(console, table);
@@ -60,7 +62,8 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
         collection.Size?.Bytes,
         collection.Rules?.RequiredCapabilities,
         collection.Rules?.UseZones,
-        collection.Rules?.AvoidZones);
+        collection.Rules?.AvoidZones,
+        collection.Rules is { } rules ? PoolsCommand.GetName(rules) : null);
 
     /// <summary>
     /// One collection. <c>LedShards</c> is the number of its shards that have a leader. An unknown size is null,
@@ -80,5 +83,6 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
         long? Bytes,
         IReadOnlyList<string>? RequiredCapabilities,
         IReadOnlyList<string>? UseZones,
-        IReadOnlyList<string>? AvoidZones);
+        IReadOnlyList<string>? AvoidZones,
+        string? Pool);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -31,6 +32,10 @@ internal sealed record DryRunReport(
     /// <summary>Warnings about shards that the change would make less healthy.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <summary>What the workers would hold after a drain or a change of pool; null if that is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<WorkerBytesRow>? WorkerBytes { get; init; }
+
     private IReadOnlyList<string> WaitReasons { get; init; } = [];
 
     /// <summary>Creates the report from the responses to one or more dry runs.</summary>
@@ -45,6 +50,7 @@ internal sealed record DryRunReport(
         Dangers: [.. responses.SelectMany(GetNotesNotInPlan), .. dangers])
     {
         WouldChange = FindWouldChange(responses),
+        WorkerBytes = WorkerBytesRow.Of(responses),
         Warnings = [.. responses.SelectMany(response => response.Warnings)],
         WaitReasons = [.. responses.SelectMany(response => response.WaitReasons)],
     };
@@ -85,6 +91,7 @@ internal sealed record DryRunReport(
             console.WriteLine(line);
         }
 
+        WorkerBytesRow.Render(console, WorkerBytes);
         console.WriteLine("dry run: nothing was changed");
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -17,13 +18,15 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 /// <param name="RequiredCapabilities">Capabilities that a worker must announce.</param>
 /// <param name="UseZones">The allowed zones; if empty, all zones are allowed.</param>
 /// <param name="AvoidZones">Forbidden zones.</param>
+/// <param name="Pool">The pool of workers.</param>
 internal sealed record PlacementReport(
     string Collection,
     [property: JsonIgnore] string ChangeSummary,
     int ReplicationFactor,
     ImmutableArray<string> RequiredCapabilities,
     ImmutableArray<string> UseZones,
-    ImmutableArray<string> AvoidZones) : Report
+    ImmutableArray<string> AvoidZones,
+    string Pool) : Report
 {
     /// <summary>Whether <c>placement set</c> has changed anything; null if the nodes do not say.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -35,6 +38,10 @@ internal sealed record PlacementReport(
 
     /// <summary>Warnings about shards that become less healthy under the new rules.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
+
+    /// <summary>What the workers would hold after a drain or a change of pool; null if that is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<WorkerBytesRow>? WorkerBytes { get; init; }
 
     /// <summary>The rules that the command replaces; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -57,7 +64,13 @@ internal sealed record PlacementReport(
 
     /// <summary>Creates the report from a collection's rules.</summary>
     public static PlacementReport Of(string collection, string changeSummary, PlacementRules rules) => new(
-        collection, changeSummary, rules.ReplicationFactor, [.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
+        collection,
+        changeSummary,
+        rules.ReplicationFactor,
+        [.. rules.RequiredCapabilities],
+        [.. rules.UseZones],
+        [.. rules.AvoidZones],
+        PoolsCommand.GetName(rules));
 
     /// <summary>Adds the rules that the command changes.</summary>
     public PlacementReport WithChanges(PlacementRules oldRules, PlacementRules newRules)
@@ -99,6 +112,7 @@ internal sealed record PlacementReport(
             console.WriteLine(Scrub);
         }
 
+        WorkerBytesRow.Render(console, WorkerBytes);
         foreach (var warning in Warnings)
         {
             console.WriteLine($"warning: {warning}");
@@ -111,6 +125,7 @@ internal sealed record PlacementReport(
         ("required capabilities", FormatList(RequiredCapabilities, "none")),
         ("allowed zones", FormatList(UseZones, "any")),
         ("forbidden zones", FormatList(AvoidZones, "none")),
+        ("pool", Pool),
     ];
 
     private static string FormatList(ImmutableArray<string> values, string emptyText) => values.IsEmpty ? emptyText : string.Join(", ", values);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Serialization;
 using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Probing;
 using Vectron.PlacementDriver.Client.Watching;
@@ -25,12 +26,17 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         new("clients", worker => worker.GrpcAddress),
         new("raft", worker => worker.RaftAddress, IsOptional: true),
         new("zone", FormatLocation),
+        new("pool", FormatPool, IsOptional: true)
+        {
+            IsNeededBy = worker => worker.Pool is not ("" or PoolsCommand.DefaultPool),
+        },
         new("role", worker => worker.Role, IsOptional: true),
         new("health", DescribeHealth),
         new("heard", worker => Display.FormatAge(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
         new("replicas#", worker => Display.Format(worker.Replicas)),
         new("leads#", worker => Display.Format(worker.Leads)),
-        new("vectors#", FormatVectorCount, IsOptional: true),
+        new("vectors#", FormatVectorCount, IsOptional: true) { IsNeededBy = worker => worker.Bytes is not null },
+        new("bytes#", FormatBytes, IsOptional: true) { IsNeededBy = worker => worker.Bytes is not null },
         new("cpu#", worker => FormatPercentIfHealthy(worker, worker.CpuPercent), IsOptional: true),
         new("memory#", worker => FormatPercentIfHealthy(worker, worker.MemoryPercent), IsOptional: true),
         new("disk#", worker => FormatPercent(worker.DiskPercent), IsOptional: true),
@@ -65,7 +71,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var columns = Columns.Where(column => ShowAllColumns || !column.IsOptional).ToArray();
+        var columns = Columns
+            .Where(column => ShowAllColumns || !column.IsOptional || Workers.Any(column.IsNeededBy))
+            .ToArray();
         var table = new TextTable([.. columns.Select(column => column.Name)]);
         foreach (var worker in Workers)
         {
@@ -118,7 +126,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             HeardAgoMs: Math.Max(0, nowUnixMs - worker.LastHeartbeatUnixMs),
             worker.Replicas,
             leads,
-            load.Vectors,
+            worker.Size?.Vectors ?? load.Vectors,
             CpuPercent: worker.Healthy ? load.CpuPercent : null,
             MemoryPercent: worker.Healthy ? load.MemoryPercent : null,
             load.DiskPercent,
@@ -129,7 +137,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             worker.Health,
             [.. GetModes(worker)],
             incompleteCopies,
-            [.. worker.Capabilities]);
+            [.. worker.Capabilities],
+            worker.Pool,
+            worker.Size?.Bytes);
     }
 
     private static IEnumerable<string> GetModes(WorkerView worker)
@@ -203,6 +213,11 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     private static string FormatCapabilities(WorkerRow worker) =>
         worker.Capabilities.IsEmpty ? "-" : string.Join(',', worker.Capabilities);
 
+    private static string FormatPool(WorkerRow worker) => worker.Pool.Length == 0 ? "-" : worker.Pool;
+
+    private static string FormatBytes(WorkerRow worker) =>
+        worker.Bytes is { } bytes ? Display.FormatBytes(bytes) : NotReported;
+
     private static string FormatVectorCount(WorkerRow worker) =>
         worker.Vectors is { } count ? Display.Format(count) : NotReported;
 
@@ -212,7 +227,11 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     private static string FormatPercent(double? value) =>
         value is null ? NotReported : string.Create(CultureInfo.InvariantCulture, $"{value:0}%");
 
-    private sealed record Column(string Name, Func<WorkerRow, string> FormatCell, bool IsOptional = false);
+    private sealed record Column(string Name, Func<WorkerRow, string> FormatCell, bool IsOptional = false)
+    {
+        /// <summary>An optional column is also shown if this is true of any worker.</summary>
+        public Func<WorkerRow, bool> IsNeededBy { get; init; } = _ => false;
+    }
 
     /// <summary>
     /// One worker. <c>State</c> and <c>Healthy</c> are kept for existing scripts; new scripts should use <c>Health</c>
@@ -243,6 +262,8 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     /// <param name="Modes">Additional states, such as "suspect", "draining" or "in maintenance".</param>
     /// <param name="IncompleteCopies">The number of its copies that are marked, or have probably missed writes.</param>
     /// <param name="Capabilities">What the worker announces, such as "full_snapshots".</param>
+    /// <param name="Pool">The worker's pool; empty for a search-only worker.</param>
+    /// <param name="Bytes">The size of its vectors; null if it is not reported.</param>
     internal sealed record WorkerRow(
         ulong WorkerId,
         string GrpcAddress,
@@ -268,5 +289,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         string Health,
         ImmutableArray<string> Modes,
         int IncompleteCopies,
-        ImmutableArray<string> Capabilities);
+        ImmutableArray<string> Capabilities,
+        string Pool,
+        long? Bytes);
 }

@@ -47,6 +47,7 @@ internal sealed class DriverNode : IDisposable
         Members = new MemberService.MemberServiceClient(channel);
         Watch = new WatchService.WatchServiceClient(channel);
         Cluster = new ClusterService.ClusterServiceClient(channel);
+        Pools = new PoolService.PoolServiceClient(channel);
         Workers = new WorkerService.WorkerServiceClient(channel);
         Operations = new OperationsService.OperationsServiceClient(channel);
         Collections = new CollectionService.CollectionServiceClient(channel);
@@ -66,6 +67,8 @@ internal sealed class DriverNode : IDisposable
     public ClusterService.ClusterServiceClient Cluster { get; }
 
     public WorkerService.WorkerServiceClient Workers { get; }
+
+    public PoolService.PoolServiceClient Pools { get; }
 
     public OperationsService.OperationsServiceClient Operations { get; }
 

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Validation;
@@ -27,9 +28,13 @@ internal static class RefusalAdvice
         var message = command switch
         {
             CreateCollection when state.Workers.Count == 0 => $"{refusal.Message}; {AdviseWithoutWorkers(state)}",
-            CreateCollection { Options.Placement: { IsUnrestricted: false } rules }
+            CreateCollection { Options.Placement: { NarrowsPool: true } rules }
                 when refusal.Message.Code == MessageCode.TooFewWorkersForCollection =>
                 $"{refusal.Message}. The rules are {FormatAsOptions(rules)}: compare them with 'vectron-pd workers'",
+            CreateCollection creation
+                when refusal.Message.Code == MessageCode.TooFewWorkersForCollection && HasPools(state, creation) =>
+                $"{refusal.Message}. Its pool is '{PoolName.Of(creation.Options?.Placement.Pool)}': "
+                + "see 'vectron-pd pools'",
             DrainWorker drain when state.FindWorker(drain.WorkerId) is { } worker =>
                 ExplainDrain(state, worker, refusal.Message),
             RemoveWorker removal when state.FindWorker(removal.WorkerId) is { } worker =>
@@ -39,10 +44,14 @@ internal static class RefusalAdvice
         return message is null ? refusal : CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
     }
 
+    private static bool HasPools(PlacementSnapshot state, CreateCollection creation) =>
+        !state.PoolMembers.IsEmpty || creation.Options?.Placement.Pool is not null;
+
     private static string FormatAsOptions(CollectionPlacement rules)
     {
         (string Name, ImmutableArray<string> Values)[] options =
         [
+            ("--pool", rules.Pool is { } pool ? [pool] : []),
             ("--require", rules.RequiredCapabilities),
             ("--use-zone", rules.UseZones),
             ("--avoid-zone", rules.AvoidZones),

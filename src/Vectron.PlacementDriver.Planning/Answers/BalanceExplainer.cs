@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Planning.Checkers;
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Copies;
@@ -8,12 +9,15 @@ using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Answers;
 
 /// <summary>Explains why no balancing move is planned, using the rules of <see cref="RebalancePlanner"/>.</summary>
 public static class BalanceExplainer
 {
+    private const int MaxExplainedPools = 3;
+
     // A guess for when FindObstacle finds no obstacle for any shard.
     private const string FallbackObstacle =
         "the best target is busy with other moves, "
@@ -23,14 +27,34 @@ public static class BalanceExplainer
     public static string Explain(PlacementSnapshot snapshot)
     {
         var planning = new MovePlanning(snapshot, enforcesMoveLimits: true);
-        var pool = planning.Pool;
-        if (pool.Count < 2)
+        var pools = planning.Health.Pools;
+        if (pools.Length == 1)
         {
-            var count = pool.Count == 1 ? "is only one" : "are none";
-            return AppendIneligible($"balancing needs at least two eligible workers, but there {count}", planning);
+            return Explain(planning, pools[0]);
         }
 
-        var changed = snapshot.Workers.Values.FirstOrDefault(worker => WorkerChange.AreMovesOnHold(snapshot, worker));
+        var unevenFirst = pools.OrderBy(pool => FindFullestSource(planning.GetCandidates(pool)) is null);
+        var explained = unevenFirst.Take(MaxExplainedPools).Select(pool => Explain(planning, pool));
+        var rest = pools.Length - MaxExplainedPools;
+        return string.Join("; ", explained) + (rest > 0 ? $"; and {Plural.Of(rest, "other pool")}" : "");
+    }
+
+    /// <summary>Returns the explanation for one pool.</summary>
+    internal static string Explain(MovePlanning planning, Pool pool) => planning.Health.Pools.Length == 1
+        ? FindReason(planning, pool)
+        : $"in pool '{pool.Name}', {FindReason(planning, pool)}";
+
+    private static string FindReason(MovePlanning planning, Pool pool)
+    {
+        var (snapshot, candidates) = (planning.Snapshot, planning.GetCandidates(pool));
+        if (candidates.Count < 2)
+        {
+            var count = candidates.Count == 1 ? "is only one" : "are none";
+            var shortage = $"balancing needs at least two eligible workers, but there {count}";
+            return AppendIneligible(shortage, planning, pool);
+        }
+
+        var changed = pool.Workers.FirstOrDefault(worker => WorkerChange.AreMovesOnHold(snapshot, worker));
         if (changed is { LastChange: { } change })
         {
             var holdEnd = Wording.FormatTime(change.GetHoldEndUnixMs(snapshot));
@@ -39,13 +63,13 @@ public static class BalanceExplainer
         }
 
         // Find the move that would help most: from the fullest worker to the emptiest.
-        var target = pool.LeastLoaded;
-        var source = FindFullestSource(pool);
+        var target = candidates.LeastLoaded;
+        var source = FindFullestSource(candidates);
         if (source is null)
         {
             // No move would make the counts more even.
-            var balance = AppendIneligible(DescribeBalance(pool), planning);
-            return DescribeLopsidedCollection(planning) is { } lopsided ? $"{balance}; {lopsided}" : balance;
+            var balance = AppendIneligible(DescribeBalance(candidates), planning, pool);
+            return DescribeLopsidedCollection(planning, pool) is { } lopsided ? $"{balance}; {lopsided}" : balance;
         }
 
         var imbalance = InvariantText.Of($"worker {source.Id} holds {source.ReplicaCount} replicas")
@@ -57,16 +81,13 @@ public static class BalanceExplainer
     }
 
     // Finds the fullest worker that should give a replica to the emptiest one.
-    private static Candidate? FindFullestSource(CandidatePool pool)
-    {
-        var target = pool.LeastLoaded;
-        return pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance);
-    }
+    private static Candidate? FindFullestSource(CandidatePool pool) =>
+        pool.All.Where(candidate => candidate.CanOffloadTo(pool.LeastLoaded)).Max(LoadComparer.Instance);
 
-    private static string AppendIneligible(string text, MovePlanning planning)
+    private static string AppendIneligible(string text, MovePlanning planning, Pool pool)
     {
         var objectingDeciders = new List<IDecider>();
-        foreach (var worker in planning.Snapshot.Workers.Values)
+        foreach (var worker in planning.Snapshot.Workers.Values.Where(worker => worker.Pool == pool.Rules.Pool))
         {
             var request = new PlacementRequest(planning.Context, worker);
             if (DeciderChain.FindObjectingDecider(request) is { } decider)
@@ -96,9 +117,10 @@ public static class BalanceExplainer
     }
 
     // Even if the totals are balanced, one worker may hold much more than its share of one collection.
-    private static string? DescribeLopsidedCollection(MovePlanning planning)
+    private static string? DescribeLopsidedCollection(MovePlanning planning, Pool pool)
     {
-        var (collection, fullest, emptier) = CollectionSpreadChecker.FindLopsided(planning.Health).FirstOrDefault();
+        var (collection, fullest, emptier) =
+            CollectionSpreadChecker.FindLopsided(planning.Health, pool.Collections).FirstOrDefault();
         if (collection is null)
         {
             // No collection is lopsided.
@@ -106,8 +128,8 @@ public static class BalanceExplainer
         }
 
         var problem = $"collection {QuotedText.Whole(collection.Name)} is lopsided, but no replica can move";
-        var source = planning.Pool.Find(fullest.Id)!;
-        var target = planning.Pool.Find(emptier.Id)!;
+        var source = planning.GetCandidates(pool).Find(fullest.Id)!;
+        var target = planning.GetCandidates(pool).Find(emptier.Id)!;
         return $"{problem}: {DescribeFirstObstacle(planning, source, target, collection.Name)}";
     }
 

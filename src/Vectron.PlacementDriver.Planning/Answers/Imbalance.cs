@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Planning.Checkers;
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Moves;
@@ -26,27 +27,37 @@ public sealed record Imbalance(string Explanation, bool NeedsOperator)
         }
 
         var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
-        if (FindUnevenPair(planning) is not var (source, target))
+        var found = planning.Health.Pools.Select(pool => Find(planning, pool, wholePlan)).OfType<Imbalance>();
+
+        // A wait must not end while another pool may still become even.
+        return found.MinBy(imbalance => imbalance.NeedsOperator);
+    }
+
+    private static Imbalance? Find(MovePlanning planning, Pool pool, MovePlan wholePlan)
+    {
+        if (FindUnevenPair(planning, pool) is not var (source, target))
         {
             return null;
         }
 
+        var snapshot = planning.Snapshot;
         var mayPass = !wholePlan.Moves.IsEmpty
             || IsChanging(snapshot)
             || WorkerCopies.GetShards(snapshot, source).Any(shard => MayMoveLater(planning, shard, source, target));
-        return new Imbalance(BalanceExplainer.Explain(snapshot), NeedsOperator: !mayPass);
+        var explanation = BalanceExplainer.Explain(new MovePlanning(snapshot, enforcesMoveLimits: true), pool);
+        return new Imbalance(explanation, NeedsOperator: !mayPass);
     }
 
-    private static (Worker Source, Worker Target)? FindUnevenPair(MovePlanning planning)
+    private static (Worker Source, Worker Target)? FindUnevenPair(MovePlanning planning, Pool pool)
     {
-        var pool = planning.Pool;
-        if (pool.Count < 2)
+        var candidates = planning.GetCandidates(pool).All;
+        if (candidates.Count < 2)
         {
             return null;
         }
 
         // The counts may differ between zones, so each zone's extremes are compared.
-        var zones = pool.All.GroupBy(candidate => candidate.Worker.Location.Zone, StringComparer.Ordinal).ToArray();
+        var zones = candidates.GroupBy(candidate => candidate.Worker.Location.Zone, StringComparer.Ordinal).ToArray();
         var sources = zones.Select(zone => zone.Max(LoadComparer.Instance)!).OrderDescending(LoadComparer.Instance);
         foreach (var target in zones.Select(zone => zone.Min(LoadComparer.Instance)!).Order(LoadComparer.Instance))
         {
@@ -56,7 +67,8 @@ public sealed record Imbalance(string Explanation, bool NeedsOperator)
             }
         }
 
-        var (collection, fullest, emptier) = CollectionSpreadChecker.FindLopsided(planning.Health).FirstOrDefault();
+        var (collection, fullest, emptier) =
+            CollectionSpreadChecker.FindLopsided(planning.Health, pool.Collections).FirstOrDefault();
         return collection is null ? null : (fullest, emptier);
     }
 

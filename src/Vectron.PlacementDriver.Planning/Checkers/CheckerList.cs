@@ -77,6 +77,7 @@ internal static class CheckerList
         new TrustReplicasChecker(),
         new SpareChecker(),
         new RepairHeadroomChecker(),
+        new PoolMemberChecker(),
         new NewWorkerChecker(),
         new PauseChecker(),
     ];

@@ -28,9 +28,9 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
 
     /// <summary>Finds the lopsided collections, each with its fullest worker and a worker that could take a replica.</summary>
     public static IEnumerable<(Collection Collection, Worker Fullest, Worker Emptier)> FindLopsided(
-        HealthContext context)
+        HealthContext context, IEnumerable<Collection> collections)
     {
-        foreach (var collection in context.Snapshot.Collections.Values)
+        foreach (var collection in collections)
         {
             if (FindFullestOverloadedWorker(context, collection) is not { } fullest)
             {
@@ -49,7 +49,8 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
         // Other checkers add trial moves to the shared context to predict what the driver will do. Those moves may
         // never start, so this check ignores them.
         var current = context.WithoutPlannedMoves();
-        return FindLopsided(current).Select(found => Describe(current, found.Collection, found.Fullest, found.Emptier));
+        return FindLopsided(current, current.Snapshot.Collections.Values)
+            .Select(found => Describe(current, found.Collection, found.Fullest, found.Emptier));
     }
 
     private static Worker? FindFullestOverloadedWorker(HealthContext context, Collection collection)

@@ -133,7 +133,7 @@ internal sealed class LimitChecker : ClusterChecker
     private static long CountEntriesOfNewCollection(HealthContext context, Worker worker)
     {
         var settings = context.Snapshot.Settings;
-        var workerCount = Math.Max(context.HealthyStorageWorkerCount, settings.ReplicationFactor);
+        var workerCount = Math.Max(context.GetPool(name: null).HealthyCount, settings.ReplicationFactor);
         return worker.IsSearchOnly
             ? settings.ShardsPerCollection
             : settings.ShardsPerCollection * settings.ReplicationFactor / workerCount;

@@ -1,34 +1,41 @@
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.StateMachine.Validation;
 
 namespace Vectron.PlacementDriver.Planning.Checkers;
 
-/// <summary>Warns if there are exactly as many healthy workers as replicas per shard, which leaves none for a repair.</summary>
+/// <summary>Warns if a pool has as many healthy workers as replicas per shard, so none is left for a repair.</summary>
 internal sealed class RepairHeadroomChecker : ClusterChecker
 {
     public override CheckDefinition Definition => Checks.Room;
 
-    public override IEnumerable<Violation> Check(HealthContext context)
+    public override IEnumerable<Violation> Check(HealthContext context) =>
+        context.Pools.Select(pool => Check(context, pool)).OfType<Violation>();
+
+    private static Violation? Check(HealthContext context, Pool pool)
     {
-        var maxReplicationFactor = context.Snapshot.Collections.Values
-            .Select(collection => collection.ReplicationFactor)
-            .DefaultIfEmpty(0)
-            .Max();
-        if (maxReplicationFactor > 1 && context.HealthyStorageWorkerCount == maxReplicationFactor)
+        var factor = pool.Collections.Select(collection => collection.ReplicationFactor).DefaultIfEmpty(0).Max();
+        if (factor <= 1 || pool.HealthyCount != factor)
         {
-            // A worker that has already failed may well have a spare for its repair.
-            var hasFailure = context.Snapshot.Workers.Values.Any(worker => !worker.Healthy && !worker.Shards.IsEmpty);
-            var risk = hasFailure ? "a further failure could not be repaired" : "no worker is left for a repair";
-            yield return new Violation(
-                Severity.Warning,
-                $"{risk}, "
-                    + InvariantText.Of($"because each shard needs {maxReplicationFactor} replicas ")
-                    + InvariantText.Of($"and there are only {maxReplicationFactor} healthy workers"),
-                context.Advice.PrependRemedy(context.Snapshot.Shards.Keys, "add at least one worker"))
-            {
-                Brief = risk,
-            };
+            return null;
         }
+
+        // A worker that has already failed may well have a spare for its repair.
+        var hasFailure = pool.Workers.Any(worker => !worker.Healthy && !worker.Shards.IsEmpty);
+        var place = context.Pools.Length == 1 ? "" : $" in {context.Describe(pool)}";
+        var risk = (hasFailure ? "a further failure could not be repaired" : "no worker is left for a repair") + place;
+        var advice = pool.IsDefault
+            ? "add at least one worker"
+            : $"add at least one worker with 'vectron-pd pools add {pool.Name} WORKER'";
+        return new Violation(
+            Severity.Warning,
+            $"{risk}, "
+                + InvariantText.Of($"because each shard needs {factor} replicas ")
+                + InvariantText.Of($"and there are only {factor} healthy workers"),
+            context.Advice.PrependRemedy(pool.ShardIds.Order(), advice))
+        {
+            Brief = risk,
+        };
     }
 }

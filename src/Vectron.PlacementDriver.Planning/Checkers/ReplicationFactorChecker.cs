@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -8,37 +9,42 @@ using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Checkers;
 
-/// <summary>Reports a cluster with fewer healthy workers than the replication factor.</summary>
+/// <summary>Reports a pool with fewer healthy workers than the replication factor.</summary>
 internal sealed class ReplicationFactorChecker : ClusterChecker
 {
     public override CheckDefinition Definition => Checks.ReplicationFactor;
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        var snapshot = context.Snapshot;
-        var healthyWorkerCount = context.HealthyStorageWorkerCount;
-        var maxReplicationFactor = snapshot.Collections.Values
-            .Select(collection => collection.ReplicationFactor)
-            .Append(snapshot.Settings.ReplicationFactor)
-            .Max();
-        if (LostState.IsEvident(snapshot))
+        if (!LostState.IsEvident(context.Snapshot))
         {
-            yield return new Violation(
+            return context.Pools.Select(pool => Check(context, pool)).OfType<Violation>();
+        }
+
+        return
+        [
+            new Violation(
                 Severity.Error,
                 $"no worker is registered: {LostState.Problem}",
-                $"{LostState.Advice}. If the workers are meant for another cluster, correct their driver addresses");
-        }
-        else if (healthyWorkerCount < maxReplicationFactor)
-        {
-            yield return new Violation(
-                Severity.Error,
-                $"shards should have {Plural.Of(maxReplicationFactor, "replica")}, "
-                    + $"but the cluster has {Plural.Of(healthyWorkerCount, "healthy worker")} that can hold replicas",
-                GetAdvice(snapshot, context.Advice, healthyWorkerCount));
-        }
+                $"{LostState.Advice}. If the workers are meant for another cluster, correct their driver addresses"),
+        ];
     }
 
-    private static AdviceText GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice adviser, int healthyWorkerCount)
+    private static Violation? Check(HealthContext context, Pool pool)
+    {
+        // New collections go to the default pool.
+        var factor = pool.Collections
+            .Select(collection => collection.ReplicationFactor)
+            .Append(pool.IsDefault ? context.Snapshot.Settings.ReplicationFactor : 0)
+            .Max();
+        return pool.HealthyCount >= factor ? null : new Violation(
+            Severity.Error,
+            $"shards should have {Plural.Of(factor, "replica")}, but {context.Describe(pool)} has "
+                + $"{Plural.Of(pool.HealthyCount, "healthy worker")} that can hold replicas",
+            GetAdvice(context.Snapshot, context.Advice, pool));
+    }
+
+    private static AdviceText GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice adviser, Pool pool)
     {
         if (snapshot.Workers.Count == 0)
         {
@@ -46,33 +52,47 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         }
 
         // A lower replication factor is not advised during an outage, because lowering it deletes copies for good.
-        var isOutage = healthyWorkerCount == 0 || snapshot.Workers.Values.Any(IsMissingWithReplicas);
-        if (isOutage)
+        var isMissingWorkers = pool.Workers.Any(IsMissingWithReplicas);
+        if (!isMissingWorkers && !pool.IsDefault)
         {
-            return adviser.WouldNewReplicasBeComplete(snapshot.Shards.Keys)
+            return $"add workers with 'vectron-pd pools add {pool.Name} WORKER', "
+                + "or move its collections with 'vectron-pd placement set COLLECTION --pool POOL'";
+        }
+
+        if (pool.Workers.Count == 0 && !snapshot.PoolMembers.IsEmpty)
+        {
+            return "start more workers, or give some back with 'vectron-pd pools remove WORKER'";
+        }
+
+        var healthyWorkerCount = pool.HealthyCount;
+        ulong[] shardIds = [.. pool.ShardIds.Order()];
+        if (isMissingWorkers || healthyWorkerCount == 0)
+        {
+            return adviser.WouldNewReplicasBeComplete(shardIds)
                 ? "bring the missing workers back, or start more"
                 : "bring the missing workers back";
         }
 
         // Basic workers should use a single replica, because they crash when they must send a snapshot to another.
-        if (adviser.IsAnyBlockedByBasicWorker(snapshot.Shards.Keys))
+        if (adviser.IsAnyBlockedByBasicWorker(shardIds))
         {
-            var loweringToOne = AdviseLowering(snapshot, healthyWorkerCount, suggestedFactor: 1);
+            var loweringToOne = AdviseLowering(snapshot, pool, suggestedFactor: 1);
             return loweringToOne + $"; {ReplicaAdvice.SeeBasicManual}";
         }
 
         // An even factor survives no more failures than the odd factor below it.
         var oddFactor = int.IsOddInteger(healthyWorkerCount) ? healthyWorkerCount : healthyWorkerCount - 1;
-        var lowering = AdviseLowering(snapshot, healthyWorkerCount, oddFactor);
-        return adviser.AppendObstacle(snapshot.Shards.Keys, "start more workers, or " + lowering);
+        var lowering = AdviseLowering(snapshot, pool, oddFactor);
+        return adviser.AppendObstacle(shardIds, "start more workers, or " + lowering);
     }
 
     private static bool IsMissingWithReplicas(Worker worker) =>
         worker is { Healthy: false, IsRetired: false, Shards.IsEmpty: false };
 
     // Lists the commands that lower every replication factor which exceeds the number of healthy workers.
-    private static AdviceText AdviseLowering(PlacementSnapshot snapshot, int healthyWorkerCount, int suggestedFactor)
+    private static AdviceText AdviseLowering(PlacementSnapshot snapshot, Pool pool, int suggestedFactor)
     {
+        var healthyWorkerCount = pool.HealthyCount;
         var steps = new List<AdviceText>();
         if (snapshot.Settings.ReplicationFactor > healthyWorkerCount)
         {
@@ -81,7 +101,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         }
 
         // The setting applies only to new collections, so existing collections need their own command.
-        var collections = snapshot.Collections.Values
+        var collections = pool.Collections
             .Where(collection => collection.ReplicationFactor > healthyWorkerCount)
             .ToArray();
         if (collections.Length > 0)

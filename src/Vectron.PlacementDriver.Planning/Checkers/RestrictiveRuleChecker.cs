@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.TextFormats;
 
@@ -33,14 +34,17 @@ internal sealed class RestrictiveRuleChecker : ClusterChecker
             1 => "only 1 worker satisfies",
             _ => $"only {Plural.Of(count, "worker")} satisfy",
         };
-        return $"{workersSatisfy} the rules, but each shard needs {Plural.Of(replicationFactor, "replica")}";
+        var inPool = context.Pools.Length > 1 ? $" in pool '{PoolName.Of(rules.Pool)}'" : "";
+        return $"{workersSatisfy} the rules{inPool}, "
+            + $"but each shard needs {Plural.Of(replicationFactor, "replica")}";
     }
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
         foreach (var collection in context.Snapshot.Collections.Values)
         {
-            if (collection.Placement.IsUnrestricted)
+            // ReplicationFactorChecker reports a pool that is too small as a whole.
+            if (!collection.Placement.NarrowsPool)
             {
                 continue;
             }

@@ -25,14 +25,15 @@ internal sealed class SpareChecker : ShardChecker
             return false;
         }
 
-        var isClusterLargeEnough = context.HealthyStorageWorkerCount > shard.ReplicationFactor;
-        if (isClusterLargeEnough)
+        var isPoolLargeEnough = context.GetPool(context.GetMatchingWorkers(shard).Rules.Pool).HealthyCount
+            > shard.ReplicationFactor;
+        if (isPoolLargeEnough)
         {
             // There are other workers, but this shard cannot use them. For example, they are its former members.
             return true;
         }
 
-        // The cluster is too small for a spare worker, which RepairHeadroomChecker or ReplicationFactorChecker reports
+        // The pool is too small for a spare worker, which RepairHeadroomChecker or ReplicationFactorChecker reports
         // once for all shards. So only a shard that also has former members is reported here.
         return shard.FormerHosts.Any(formerHost => formerHost.WasMember)
             && !ReturnRule.CanAllReplicasReturn(context.Snapshot, shard);

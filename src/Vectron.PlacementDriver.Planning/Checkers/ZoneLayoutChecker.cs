@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -17,10 +18,13 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
 
     public override CheckDefinition Definition => Checks.ZoneLayout;
 
-    public override IEnumerable<Violation> Check(HealthContext context)
+    public override IEnumerable<Violation> Check(HealthContext context) =>
+        context.Pools.SelectMany(pool => Check(context, pool));
+
+    private static IEnumerable<Violation> Check(HealthContext context, Pool pool)
     {
         // The known workers include those that are down, draining or full.
-        var topology = context.KnownWorkers;
+        var topology = context.GetMatchingWorkers(pool.Rules).Known;
         if (topology.ZoneCount < 2)
         {
             yield break;
@@ -46,7 +50,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
             }
             else if (isSmall && largestZone.HasName)
             {
-                yield return DescribeSmallZone(context, zone, largestZone, hasRegions);
+                yield return DescribeSmallZone(context, pool, zone, largestZone, hasRegions);
             }
         }
     }
@@ -72,9 +76,10 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
     }
 
     private static Violation DescribeSmallZone(
-        HealthContext context, ZoneGroup small, ZoneGroup largest, bool hasRegions)
+        HealthContext context, Pool pool, ZoneGroup small, ZoneGroup largest, bool hasRegions)
     {
-        var problem = $"zone {QuotedText.Of(small.Name)} has only {Wording.FormatWorkers(small.WorkerIds)}, "
+        var place = context.Pools.Length == 1 ? "" : $"in {context.Describe(pool)}, ";
+        var problem = $"{place}zone {QuotedText.Of(small.Name)} has only {Wording.FormatWorkers(small.WorkerIds)}, "
             + $"but zone {QuotedText.Of(largest.Name)} has {Plural.Of(largest.WorkerIds.Length, "worker")}, "
             + "so the small zone may get far more replicas per worker";
         var namesToCheck = hasRegions ? "the zone and its region" : "the zone";

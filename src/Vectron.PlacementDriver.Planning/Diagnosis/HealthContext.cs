@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Checkers;
 using Vectron.PlacementDriver.Planning.Copies;
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Moves;
@@ -22,8 +23,9 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     private SortedDictionary<ulong, ulong>? unprovenShardByMember;
     private ImmutableArray<LimitUse>? limits;
     private (Worker? Worker, long Bytes)? longestList;
+    private ILookup<string?, Pool>? poolsByName;
     private bool? hasPlacementRules;
-    private int? healthyStorageWorkerCount;
+    private ImmutableArray<Pool>? pools;
 
     public HealthContext(PlacementSnapshot snapshot)
         : this(snapshot, new PlacementContext(snapshot, enforcesMoveLimits: false))
@@ -50,16 +52,33 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// <summary>The shards to check, in ascending order of id.</summary>
     public IEnumerable<Shard> Shards => snapshot.Shards.Values.Where(ShouldCheck);
 
-    /// <summary>The workers that could hold replicas of a collection without rules.</summary>
-    public Topology KnownWorkers => field ??= GetMatchingWorkers(CollectionPlacement.Anywhere).Known;
+    /// <summary>The workers of all pools that could hold replicas.</summary>
+    public Topology KnownWorkers => field ??= HasPools
+        ? new Topology(placement.PossibleHosts, snapshot.FeatureLevel)
+        : GetMatchingWorkers(CollectionPlacement.Default).Known;
 
-    /// <summary>Whether any collection has placement rules.</summary>
+    /// <summary>The workers of all pools that may get replicas now.</summary>
+    public Topology EligibleWorkers => field ??= HasPools
+        ? new Topology(placement.Eligible, snapshot.FeatureLevel)
+        : GetMatchingWorkers(CollectionPlacement.Default).Eligible;
+
+    /// <inheritdoc cref="Pool.List"/>
+    public ImmutableArray<Pool> Pools => pools ??= Pool.List(snapshot);
+
+    /// <summary>Whether any collection has rules about zones or capabilities.</summary>
     public bool HasPlacementRules =>
-        hasPlacementRules ??= snapshot.Collections.Values.Any(collection => !collection.Placement.IsUnrestricted);
+        hasPlacementRules ??= snapshot.Collections.Values.Any(collection => collection.Placement.NarrowsPool);
 
-    /// <summary>The number of workers that send heartbeats and are not search-only.</summary>
-    public int HealthyStorageWorkerCount =>
-        healthyStorageWorkerCount ??= snapshot.Workers.Values.Count(worker => worker.Healthy && !worker.IsSearchOnly);
+    private bool HasPools => placement.PossibleHostsByPool.HasPools;
+
+    /// <summary>Whether these rules may forbid any worker.</summary>
+    public bool MayForbidWorkers(CollectionPlacement rules) => HasPools || rules.Pool is not null || rules.NarrowsPool;
+
+    /// <summary>Finds an existing pool by its stored name.</summary>
+    public Pool GetPool(string? name) => (poolsByName ??= Pools.ToLookup(pool => pool.Rules.Pool))[name].First();
+
+    /// <summary>Names a pool for a finding, or the cluster if it has no other pool.</summary>
+    public string Describe(Pool pool) => Pools.Length == 1 ? "the cluster" : $"pool '{pool.Name}'";
 
     /// <summary>Whether to check a shard's health. Retiring and forming shards are skipped.</summary>
     public static bool ShouldCheck(Shard shard) => shard is { Retiring: false, IsForming: false };

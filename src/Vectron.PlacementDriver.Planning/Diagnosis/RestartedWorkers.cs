@@ -17,9 +17,11 @@ internal static class RestartedWorkers
     public static bool HoldReplica(PlacementSnapshot state, Shard shard) =>
         state.Freeze is { } freeze && state.GetReplicas(shard).Any(replica => IsWaiting(replica, freeze.SinceUnixMs));
 
-    /// <summary>Whether the shard cannot have a majority before the freeze ends.</summary>
+    /// <summary>Whether such replicas cost the shard its majority, alone or with workers that are down.</summary>
     public static bool BlockMajority(PlacementSnapshot state, Shard shard) =>
-        state.Freeze is { } freeze && !state.IsMajority(shard, replica => !IsWaiting(replica, freeze.SinceUnixMs));
+        HoldReplica(state, shard)
+        && !state.IsMajority(
+            shard, replica => replica.Worker is not { IsDown: true } && !IsWaiting(replica, state.Freeze!.SinceUnixMs));
 
     private static bool IsWaiting(Replica replica, long frozenSinceUnixMs)
     {

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.TextFormats;
 
@@ -18,12 +19,15 @@ public static class RulesGoal
             return new(Remaining: 0, GoalVerdict.Withdrawn, $"{name} was deleted");
         }
 
+        // As in a change of the rules, a goal that names no pool means the collection's own.
+        rules = rules with { Pool = PoolName.ToStored(rules.Pool ?? collection.Placement.Pool) };
         var shards = collection.Routes.ShardIds.Order()
             .Select(id => state.Shards[id])
             .ToLookup(shard => NeedsMove(state, shard, factor, rules));
         Shard[] needingMoves = [.. shards[true]];
         Shard[] needingCopies = [.. shards[false].Where(shard => NewCopies.HasUnproven(state, shard))];
-        if (collection.ReplicationFactor != factor || !DemandsAtLeast(collection.Placement, rules))
+        if (collection.ReplicationFactor != factor || collection.Placement.Pool != rules.Pool
+            || !DemandsAtLeast(collection.Placement, rules))
         {
             var reason = $"somebody else has changed the rules of {name}: "
                 + $"see {ShellCommand.Of("placement show", name)}";

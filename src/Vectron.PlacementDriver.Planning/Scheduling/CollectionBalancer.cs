@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
@@ -25,6 +26,7 @@ internal sealed class CollectionBalancer
     private const int UnavoidableExcess = 1;
 
     private readonly MovePlanning planning;
+    private readonly CandidatePool candidates;
     private readonly Collection collection;
     private readonly CollectionSpread spread;
     private readonly Topology targets;
@@ -39,22 +41,24 @@ internal sealed class CollectionBalancer
     private long minSourceExcess;
     private bool isMinSourceExcessStale;
 
-    private CollectionBalancer(MovePlanning planning, Collection collection)
+    private CollectionBalancer(MovePlanning planning, Pool pool, Collection collection)
     {
         this.planning = planning;
+        candidates = planning.GetCandidates(pool);
         this.collection = collection;
         spread = planning.Health.GetSpread(collection.Name);
         targets = planning.Health.GetMatchingWorkers(collection.Placement).GetMoveTargets(MoveKind.Rebalance);
         RefreshMinSourceExcess();
     }
 
-    /// <summary>Plans the moves for the collections of a plan.</summary>
+    /// <summary>Plans the moves for the collections of a pool.</summary>
     /// <param name="planning">The plan.</param>
+    /// <param name="pool">The pool.</param>
     /// <param name="isThrottled">Whether some moves must wait for others.</param>
-    public static void Plan(MovePlanning planning, out bool isThrottled)
+    public static void Plan(MovePlanning planning, Pool pool, out bool isThrottled)
     {
         isThrottled = false;
-        foreach (var collection in planning.CollectionsInFocus)
+        foreach (var collection in pool.Collections.Where(each => planning.Focus?.Contains(each.Name) ?? true))
         {
             if (planning.MustStopBalancing)
             {
@@ -65,7 +69,7 @@ internal sealed class CollectionBalancer
             if (collection.Routes.ShardIds.Any(planning.CanCopySafely)
                 && planning.Health.GetSpread(collection.Name).HasSharedWorker)
             {
-                var balancer = new CollectionBalancer(planning, collection);
+                var balancer = new CollectionBalancer(planning, pool, collection);
                 balancer.Balance();
                 isThrottled |= balancer.throttledSources.Count > 0;
             }
@@ -98,7 +102,7 @@ internal sealed class CollectionBalancer
     {
         foreach (var holder in spread.FindHoldersWithExcess(minSourceExcess))
         {
-            if (planning.Pool.Find(holder.WorkerId) is { } source)
+            if (candidates.Find(holder.WorkerId) is { } source)
             {
                 sources.Add(GetRank(source));
             }
@@ -134,7 +138,7 @@ internal sealed class CollectionBalancer
     private void TryBestSource(ILookup<ulong, Shard> shardsByWorker)
     {
         var rank = sources.Max;
-        var source = planning.Pool.Find(rank.Id)!;
+        var source = candidates.Find(rank.Id)!;
         var result = FindMove(source, shardsByWorker);
         if (result.Move is { } move)
         {

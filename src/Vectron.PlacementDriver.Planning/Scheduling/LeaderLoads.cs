@@ -14,8 +14,8 @@ internal sealed class LeaderLoads
     private readonly SortedDictionary<ulong, long> loadByWorkerId = [];
     private readonly LoadMap shardLoads;
 
-    // Keeps fluctuating query rates from moving leadership back and forth.
-    private readonly long margin;
+    // Keeps fluctuating query rates from moving leadership back and forth. Each pool has its own.
+    private readonly SortedDictionary<ulong, long> marginByWorkerId = [];
 
     /// <summary>Sums the loads.</summary>
     public LeaderLoads(PlacementSnapshot snapshot, LoadMap shardLoads)
@@ -32,14 +32,26 @@ internal sealed class LeaderLoads
             }
         }
 
-        margin = ComputeMargin(snapshot.Settings.LoadTolerancePercent);
+        if (!shardLoads.HasAnyReports)
+        {
+            return;
+        }
+
+        foreach (var pool in loadByWorkerId.Keys.GroupBy(id => snapshot.FindWorker(id)?.Pool))
+        {
+            var margin = ComputeMargin([.. pool.Select(GetLoad)], snapshot.Settings.LoadTolerancePercent);
+            foreach (var id in pool)
+            {
+                marginByWorkerId[id] = margin;
+            }
+        }
     }
 
     /// <summary>Returns a worker's leader load.</summary>
     public long GetLoad(ulong workerId) => loadByWorkerId.GetValueOrDefault(workerId);
 
     /// <summary>Returns the gap between two workers' loads above which a transfer of the shard is worthwhile.</summary>
-    public long GetMinLoadGap(Shard shard) => GetWeight(shard) + margin;
+    public long GetMinLoadGap(Shard shard) => GetWeight(shard) + marginByWorkerId.GetValueOrDefault(shard.LeaderId);
 
     /// <summary>Shifts a shard's weight from its current leader to its next leader.</summary>
     public void AddTransfer(Shard shard, ulong nextLeaderId)
@@ -63,14 +75,9 @@ internal sealed class LeaderLoads
     }
 
     // For example, a tolerance of 20 % gives a margin of 10 % of the mean leader load.
-    private long ComputeMargin(long tolerancePercent)
+    private static long ComputeMargin(long[] loads, long tolerancePercent)
     {
-        if (!shardLoads.HasAnyReports || loadByWorkerId.Count == 0)
-        {
-            return 0;
-        }
-
-        var meanLoad = loadByWorkerId.Values.Sum() / loadByWorkerId.Count;
+        var meanLoad = loads.Sum() / loads.Length;
         var tolerance = meanLoad * tolerancePercent / 100;
         return tolerance / 2;
     }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Planning.Scheduling;
 
 /// <summary>
 /// Reduces the vector bytes on an overloaded worker, the source. Sources and targets are identified by their positions
-/// in <see cref="MovePlanning.Pool"/>.
+/// in <see cref="candidates"/>.
 /// </summary>
 internal sealed partial class LoadPlanner
 {

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Planning.Scheduling;
 /// <summary>
 /// The steps that balancing bytes and balancing queries share: finding movable shards, checking a move, and adding it
 /// to the plan. An overloaded worker, the source, gives a heavy replica to a target. In a <em>swap</em>, the target
-/// gives a light replica back. Workers are identified by their positions in <see cref="MovePlanning.Pool"/>, and
+/// gives a light replica back. Workers are identified by their positions in <see cref="candidates"/>, and
 /// <c>from</c> and <c>to</c> are the ends of one move in either direction.
 /// </summary>
 internal sealed partial class LoadPlanner
@@ -65,9 +65,8 @@ internal sealed partial class LoadPlanner
     // RebalancePlanner will not undo it. The counts are comparable only at equal capacities.
     private bool SourceHasOneMoreReplica(int source, int target)
     {
-        var candidates = planning.Pool.All;
-        return candidates[source].Capacity == candidates[target].Capacity
-            && candidates[source].ReplicaCount == candidates[target].ReplicaCount + 1;
+        var (from, to) = (candidates.All[source], candidates.All[target]);
+        return from.Capacity == to.Capacity && from.ReplicaCount == to.ReplicaCount + 1;
     }
 
     // A move must not spread a collection worse, because CollectionBalancer would undo it.
@@ -117,7 +116,7 @@ internal sealed partial class LoadPlanner
 
     private void AddMove(Shard shard, int from, int to, CodedMessage reason)
     {
-        planning.AddMoveWithFullReason(shard, MoveKind.Rebalance, GetWorkerId(from), planning.Pool.All[to], reason);
+        planning.AddMoveWithFullReason(shard, MoveKind.Rebalance, GetWorkerId(from), candidates.All[to], reason);
         byteLoads.MoveLoad(from, to, loadMap.GetBytes(shard.Id));
         if (Leads(from, shard))
         {
@@ -132,7 +131,7 @@ internal sealed partial class LoadPlanner
     {
         foreach (var workerId in shard.Replicas)
         {
-            var position = workerIndex.IndexOf(workerId);
+            var position = candidates.IndexOf(workerId);
             var isInPool = position >= 0;
             if (isInPool && position != except)
             {
@@ -143,7 +142,7 @@ internal sealed partial class LoadPlanner
 
     private bool Leads(int position, Shard shard) => shard.LeaderId == GetWorkerId(position);
 
-    private Worker GetWorker(int position) => planning.Pool.All[position].Worker;
+    private Worker GetWorker(int position) => candidates.All[position].Worker;
 
-    private ulong GetWorkerId(int position) => planning.Pool.All[position].Id;
+    private ulong GetWorkerId(int position) => candidates.All[position].Id;
 }

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Planning.Scheduling;
 /// <summary>
 /// Reduces the query load of workers that cannot transfer leadership. Queries go to a shard's leader, so the planner
 /// moves the leader's replica from the overloaded worker, the source, to a target. Both are identified by their
-/// positions in <see cref="MovePlanning.Pool"/>.
+/// positions in <see cref="candidates"/>.
 /// </summary>
 /// <remarks>
 /// If that move alone would unbalance the two workers' replicas or bytes, they swap: the target gives the source a

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Shards;
 
@@ -5,10 +6,10 @@ namespace Vectron.PlacementDriver.Planning.Scheduling;
 
 /// <summary>
 /// Plans moves that balance the workers' loads: first vector bytes, then queries. Loads can differ even when replica
-/// counts are balanced. Workers are identified by their positions in <see cref="MovePlanning.Pool"/>.
+/// counts are balanced. Workers are identified by their positions in <see cref="candidates"/>.
 /// </summary>
 /// <remarks>
-/// This file sums the loads and picks the <em>sources</em>: the overloaded workers that should give a replica away.
+/// This file picks the <em>sources</em>: the overloaded workers that should give a replica away.
 /// LoadPlanner.Bytes.cs and LoadPlanner.Queries.cs choose each source's shard and target.
 /// </remarks>
 internal sealed partial class LoadPlanner
@@ -19,87 +20,34 @@ internal sealed partial class LoadPlanner
 
     private readonly MovePlanning planning;
     private readonly LoadMap loadMap;
-    private readonly WorkerIndex workerIndex;
+    private readonly CandidatePool candidates;
     private readonly LoadDistribution byteLoads;
     private readonly LoadDistribution queryLoads;
 
-    private LoadPlanner(MovePlanning planning, LoadMap loadMap)
+    private LoadPlanner(MovePlanning planning, LoadMap loadMap, CandidatePool candidates, WorkerLoads loads)
     {
         this.planning = planning;
         this.loadMap = loadMap;
-        workerIndex = new WorkerIndex([.. planning.Pool.All.Select(candidate => candidate.Worker)]);
-        var (heldBytes, leaderQueries) = SumLoads();
+        this.candidates = candidates;
         var tolerance = planning.Snapshot.Settings.LoadTolerancePercent;
-        byteLoads = new LoadDistribution(planning.Pool.All, heldBytes, tolerance);
-        queryLoads = new LoadDistribution(planning.Pool.All, leaderQueries, tolerance);
+        byteLoads = new LoadDistribution(candidates.All, loads.GetBytes(candidates), tolerance);
+        queryLoads = new LoadDistribution(candidates.All, loads.GetQueries(candidates), tolerance);
     }
 
-    public static void Plan(MovePlanning planning, LoadMap loadMap)
+    public static void Plan(MovePlanning planning, IEnumerable<Pool> pools, LoadMap loadMap)
     {
-        if (loadMap.HasAnyReports && planning.Pool.Count >= 2)
-        {
-            var planner = new LoadPlanner(planning, loadMap);
-            planner.Balance(planner.byteLoads, MinBytes, planner.TryMoveBytesAway);
-            planner.Balance(planner.queryLoads, MinMilliQueriesPerSecond, planner.TryMoveQueriesAway);
-        }
-    }
-
-    // Bytes count where they will be after the moves in progress and the moves of this plan. Queries count at the
-    // shard's leader, or at the worker to which leadership is being transferred.
-    private (long[] HeldBytes, long[] LeaderQueries) SumLoads()
-    {
-        var heldBytes = new long[planning.Pool.Count];
-        var leaderQueries = new long[planning.Pool.Count];
-        for (var i = 0; i < loadMap.Shards.Length; i++)
-        {
-            var shard = loadMap.Shards[i];
-            AddBytesAfterRunningMove(heldBytes, shard, loadMap.GetBytesAt(i));
-
-            var hasPendingTransfer = shard.PreferredLeaderId != 0;
-            var leaderId = hasPendingTransfer ? shard.PreferredLeaderId : shard.LeaderId;
-            AddLoad(leaderQueries, leaderId, loadMap.GetMilliQueryRateAt(i));
-        }
-
-        foreach (var plannedMove in planning.Moves)
-        {
-            AddLoad(heldBytes, plannedMove.SourceId, -loadMap.GetBytes(plannedMove.ShardId));
-            AddLoad(heldBytes, plannedMove.TargetId, loadMap.GetBytes(plannedMove.ShardId));
-        }
-
-        return (heldBytes, leaderQueries);
-    }
-
-    private void AddBytesAfterRunningMove(long[] heldBytes, Shard shard, long bytes)
-    {
-        var move = shard.Move;
-        foreach (var workerId in shard.Replicas)
-        {
-            var isLeaving = move is not null && move.SourceId == workerId;
-            if (!isLeaving)
-            {
-                AddLoad(heldBytes, workerId, bytes);
-            }
-        }
-
-        if (move is not null && !shard.Replicas.Contains(move.TargetId))
-        {
-            AddLoad(heldBytes, move.TargetId, bytes);
-        }
-    }
-
-    private void AddLoad(long[] loads, ulong workerId, long load)
-    {
-        // The id is 0 if a shard has no leader, or a move has no source or no target.
-        if (workerId == 0)
+        if (!loadMap.HasAnyReports)
         {
             return;
         }
 
-        var position = workerIndex.IndexOf(workerId);
-        var isInPool = position >= 0;
-        if (isInPool)
+        // Balancing never leaves a pool, so one pool's moves do not change another's loads.
+        var loads = new WorkerLoads(planning, loadMap);
+        foreach (var candidates in pools.Select(planning.GetCandidates).Where(candidates => candidates.Count >= 2))
         {
-            loads[position] += load;
+            var planner = new LoadPlanner(planning, loadMap, candidates, loads);
+            planner.Balance(planner.byteLoads, MinBytes, planner.TryMoveBytesAway);
+            planner.Balance(planner.queryLoads, MinMilliQueriesPerSecond, planner.TryMoveQueriesAway);
         }
     }
 

@@ -45,7 +45,7 @@ internal sealed partial class MovePlanning
         Scope?.Select(id => Snapshot.Shards[id]).Where(HealthContext.ShouldCheck) ?? Health.Shards;
 
     /// <summary>The collections to spread.</summary>
-    public IEnumerable<Collection> CollectionsInFocus =>
+    private IEnumerable<Collection> CollectionsInFocus =>
         Focus?.Select(Snapshot.FindCollection).OfType<Collection>() ?? Snapshot.Collections.Values;
 
     /// <summary>Chooses the <see cref="Focus"/> for a question about collections; null if the rest is small.</summary>

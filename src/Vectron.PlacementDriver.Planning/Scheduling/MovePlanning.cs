@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
@@ -52,8 +53,8 @@ internal sealed partial class MovePlanning
     /// <summary>The moves planned so far, most urgent first.</summary>
     public List<MoveStart> Moves { get; } = [];
 
-    /// <summary>All workers that may get replicas, regardless of any collection's placement rules.</summary>
-    public CandidatePool Pool => pools.Get(Context.GetMatchingWorkers(CollectionPlacement.Anywhere));
+    /// <summary>The workers of a pool that may get replicas. Their loads follow each move that goes to one.</summary>
+    public CandidatePool GetCandidates(Pool pool) => pools.Get(Context.GetMatchingWorkers(pool.Rules));
 
     /// <summary>The possible targets for a shard, narrowed by its rules.</summary>
     public CandidatePool GetPool(Shard shard) => pools.Get(Context.GetMatchingWorkers(shard));

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
@@ -18,6 +19,8 @@ namespace Vectron.PlacementDriver.Planning.Scheduling;
 internal sealed class RebalancePlanner
 {
     private readonly MovePlanning planning;
+    private readonly Pool pool;
+    private readonly CandidatePool candidates;
 
     // At first, all workers of the pool. A worker leaves when it makes no move, and returns if it gets a replica.
     private readonly SortedSet<Candidate> remainingByLoad;
@@ -25,17 +28,19 @@ internal sealed class RebalancePlanner
     // The first source whose move must wait until other moves have finished; null while there is none.
     private Candidate? firstThrottledSource;
 
-    private RebalancePlanner(MovePlanning planning)
+    private RebalancePlanner(MovePlanning planning, Pool pool)
     {
         this.planning = planning;
-        remainingByLoad = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
+        this.pool = pool;
+        candidates = planning.GetCandidates(pool);
+        remainingByLoad = new SortedSet<Candidate>(candidates.All, LoadComparer.Instance);
     }
 
-    public static void Plan(MovePlanning planning)
+    public static void Plan(MovePlanning planning, Pool pool)
     {
-        if (planning.Pool.Count >= 2)
+        if (planning.GetCandidates(pool).Count >= 2)
         {
-            new RebalancePlanner(planning).Balance();
+            new RebalancePlanner(planning, pool).Balance();
         }
     }
 
@@ -55,7 +60,7 @@ internal sealed class RebalancePlanner
             {
                 PlanForSource(source);
             }
-            else if (planning.Pool.HasUniformCapacity)
+            else if (candidates.HasUniformCapacity)
             {
                 // With equal capacities, if the fullest source cannot give up a replica, none can.
                 return;
@@ -78,7 +83,7 @@ internal sealed class RebalancePlanner
     private Candidate? FindLeastLoadedReceiver()
     {
         // Ask the pool first, because it also has the workers that were taken out of the set.
-        var leastLoadedOfAll = planning.Pool.LeastLoaded;
+        var leastLoadedOfAll = candidates.LeastLoaded;
         if (CanReceive(leastLoadedOfAll))
         {
             return leastLoadedOfAll;
@@ -116,14 +121,20 @@ internal sealed class RebalancePlanner
         }
 
         var shards = shardIds.Select(id => planning.Snapshot.Shards[id]);
+        if (planning.Health.Pools.Length > 1)
+        {
+            // A replica of another pool's collection leaves by its rules.
+            shards = shards.Where(shard => planning.Context.GetRules(shard).Pool == pool.Rules.Pool);
+        }
+
         return new BalancingSearch(planning, source, EvenTotalsGoal.Instance).Find(shards);
     }
 
     private void AddMove(Shard shard, Candidate source, ulong targetId)
     {
-        // A collection with placement rules has a pool of its own, with other Candidate objects for the same workers.
-        // The search may have returned one of those, but the set needs the one from planning.Pool.
-        var target = planning.Pool.Find(targetId)!;
+        // A collection with placement rules has other Candidate objects for the same workers.
+        // The search may have returned one of those, but the set needs the one of the whole pool.
+        var target = candidates.Find(targetId)!;
         var reason = MessageCode.PlanManyReplicas.With(source.Id, source.ReplicaCount);
 
         // The move changes the target's load, so the target must be out of the sorted set meanwhile.

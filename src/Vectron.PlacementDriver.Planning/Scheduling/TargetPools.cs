@@ -22,7 +22,7 @@ internal sealed class TargetPools(PlacementContext context)
         {
             entry = new Entry(CreatePool(workers)) { MoveCount = moves.Count };
             entriesByRules[workers.Rules] = entry;
-            if (!workers.Rules.IsUnrestricted)
+            if (workers.Rules.NarrowsPool)
             {
                 rulesByAge.Enqueue(workers.Rules);
             }
@@ -37,8 +37,9 @@ internal sealed class TargetPools(PlacementContext context)
     {
         moves.Add((sourceId, targetId));
 
-        // The balancers keep the candidates of this pool, and expect their loads to change at once.
-        if (entriesByRules.TryGetValue(CollectionPlacement.Anywhere, out var entry))
+        // The balancers keep the candidates of the target's whole pool, and expect their loads to change at once.
+        var wholePool = CollectionPlacement.InPool(context.State.FindWorker(targetId)?.Pool);
+        if (entriesByRules.TryGetValue(wholePool, out var entry))
         {
             CatchUp(entry);
         }

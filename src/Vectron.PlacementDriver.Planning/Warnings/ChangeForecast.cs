@@ -138,7 +138,7 @@ internal sealed class ChangeForecast
     // A shard can lose its last spare worker without changing itself: by new rules, or if the eligible workers change.
     private IEnumerable<Shard> FindShardsThatMayLoseSpare(List<(Shard Baseline, Shard Proposed)> shardPairs)
     {
-        if (!ListEligibleWorkerIds(proposed).SequenceEqual(ListEligibleWorkerIds(baseline)))
+        if (!ListEligibleWorkers(proposed).SequenceEqual(ListEligibleWorkers(baseline)))
         {
             return proposed.Shards;
         }
@@ -147,8 +147,8 @@ internal sealed class ChangeForecast
         return ids.Select(id => proposed.Snapshot.Shards[id]).Where(HealthContext.ShouldCheck);
     }
 
-    private static IEnumerable<ulong> ListEligibleWorkerIds(HealthContext context) =>
-        context.GetMatchingWorkers(CollectionPlacement.Anywhere).EligibleWorkers.Select(worker => worker.Id);
+    private static IEnumerable<(ulong Id, string? Pool)> ListEligibleWorkers(HealthContext context) =>
+        context.EligibleWorkers.Workers.Select(worker => (worker.Id, worker.Pool));
 
     private bool BecomesVulnerableToZoneLoss(Shard baselineShard, Shard proposedShard) =>
         Topology.SurvivesAnyZoneFailure(baseline.Snapshot, baselineShard)

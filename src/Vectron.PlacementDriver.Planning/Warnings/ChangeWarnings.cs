@@ -10,6 +10,7 @@ using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
@@ -48,11 +49,23 @@ public static class ChangeWarnings
             DeclareDiskLost loss => WarnAboutLostDisk(after, loss.WorkerId),
             UndrainWorker undrain => WarnAboutUndrain(after, undrain.WorkerId),
             SetCollectionPlacement placement => WarnAboutPlacement(before, after, placement.Name, cancellationToken),
+            SetWorkerPool => WarnAboutMembers(before, after, cancellationToken),
             CreateCollection creation => WarnAboutCreation(after, creation.Name),
             SplitCollection split => WarnAboutSplit(after, split.Name),
             _ => [],
         };
         return [.. warnings];
+    }
+
+    private static List<string> WarnAboutMembers(
+        PlacementSnapshot before, PlacementSnapshot after, CancellationToken token)
+    {
+        var workers = after.Workers.FindChangesSince(before.Workers).Select(change => change.After).OfType<Worker>();
+        var shardIds = workers.SelectMany(worker => worker.Shards)
+            .Where(id => HealthContext.ShouldCheck(after.Shards[id]))
+            .ToImmutableSortedSet();
+        return new ChangeForecast(before, after, shardIds, token)
+            .GetWarnings(SchedulingKind.Rebalance, planning => FindShardProblemsAfterMoves(planning, shardIds), token);
     }
 
     private static IEnumerable<string> WarnAboutSplit(PlacementSnapshot after, string name)
@@ -139,7 +152,9 @@ public static class ChangeWarnings
         // The forecast also warns if that kind of moves is paused.
         var forecast = new ChangeForecast(before, after, collection.Routes.ShardIds, cancellationToken);
         var moveWarnings = forecast.GetWarnings(
-            kindOfMoves, planning => FindShardProblemsAfterMoves(planning, collection), cancellationToken);
+            kindOfMoves,
+            planning => FindShardProblemsAfterMoves(planning, collection.Routes.ShardIds),
+            cancellationToken);
         return [.. ruleWarnings, .. WarnAboutEmptyReplicas(after, collection), .. moveWarnings];
     }
 
@@ -161,10 +176,10 @@ public static class ChangeWarnings
             + "and add no redundancy; see docs/appendices/vectron-workers.md");
     }
 
-    private static List<Finding> FindShardProblemsAfterMoves(MovePlanning planning, Collection collection)
+    private static List<Finding> FindShardProblemsAfterMoves(MovePlanning planning, IEnumerable<ulong> shardIds)
     {
         var snapshot = planning.Snapshot;
-        var tallies = collection.Routes.ShardIds.Order()
+        var tallies = shardIds.Order()
             .Select(id => ShardTally.Of(snapshot, snapshot.Shards[id]))
             .ToArray();
         var checkersWithMoves = CheckerList.All.OfType<ShardChecker>().Where(checker => checker.FixedBy is not null);
@@ -244,7 +259,7 @@ public static class ChangeWarnings
         var context = new HealthContext(snapshot);
         var rules = collection.Placement;
         var problems = new List<string>();
-        if (!rules.IsUnrestricted)
+        if (rules.NarrowsPool)
         {
             problems.AddRange(DescribeUnknownNames(context, rules));
             problems.AddRange(LocationSpellingChecker.CheckRules(context, [collection]).Select(rule => rule.Problem));

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Health.Advice;
 using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Histories;
 using Vectron.PlacementDriver.Planning.Scheduling;
@@ -53,28 +54,36 @@ internal static class SettingEffects
     // A cluster without workers is still being set up.
     private static string? DescribeWorkerShortage(PlacementSnapshot state)
     {
-        var count = GetStorageWorkers(state).Count();
+        var count = GetStorageWorkers(state).Count(worker => worker.Pool is null);
+        var place = state.PoolMembers.IsEmpty ? "the cluster" : "the default pool";
         return count > 0 && count < state.Settings.ReplicationFactor
-            ? $"the cluster has only {Plural.Of(count, "worker")} for replicas, so new collections lack some"
+            ? $"{place} has only {Plural.Of(count, "worker")} for replicas, so new collections lack some"
             : null;
     }
 
     private static string? DescribeFullDisks(PlacementSnapshot state)
     {
         var workers = GetStorageWorkers(state).ToArray();
-        var fullIds = workers
+        var full = workers
             .Where(worker => worker.Load.DiskMilliPercent >= state.Settings.DiskHighWaterMilliPercent)
-            .Select(worker => worker.Id)
-            .ToArray();
-        if (fullIds.Length == 0)
+            .ToLookup(worker => MeasuredLoad.HasDisk(worker.Load.CpuMilliPercent, worker.Load.DiskMilliPercent));
+        var isAll = full[true].Count() + full[false].Count() == workers.Length;
+        if (full.Contains(false))
+        {
+            var effect = isAll ? "new collections are refused, and no repair can start" : "no new replicas go there";
+            return $"the disk use of {Wording.FormatWorkers([.. full[false].Select(worker => worker.Id)])} is unknown, "
+                + $"and counts as 50 %, which reaches this mark. So {effect}";
+        }
+
+        if (!full.Contains(true))
         {
             return null;
         }
 
-        return fullIds.Length == workers.Length
+        return isAll
             ? "every worker's disk is this full already, so new collections are refused, and no repair can start"
-            : $"this mark is already reached by {Wording.FormatWorkers(fullIds)}, where no new replicas go. "
-                + "Balancing moves replicas away from there";
+            : $"this mark is already reached by {Wording.FormatWorkers([.. full[true].Select(worker => worker.Id)])}, "
+                + "where no new replicas go. Balancing moves replicas away from there";
     }
 
     private static string? DescribeReplacedWorkers(PlacementSnapshot state)

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Grpc.Core;
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
@@ -29,6 +31,15 @@ internal static class BackupFormat
         }
 
         return (int)maxVersion;
+    }
+
+    /// <summary>Names what a state holds that a format cannot, and that the cluster would not find again.</summary>
+    public static IEnumerable<string> ListOmissions(PlacementSnapshot state, int level)
+    {
+        if (level < PoolName.FeatureLevel && Pool.List(state).Length > 1)
+        {
+            yield return "the pools, so all workers and collections would share the default one";
+        }
     }
 
     /// <summary>Creates the refusal of a backup whose level the cluster has not reached.</summary>

@@ -93,6 +93,7 @@ internal sealed partial class BackupService
     {
         RestoreId = restoreId,
         ClusterNumber = snapshot.Identity?.Number ?? 0,
+        PoolMembers = snapshot.PoolMembers.Count,
         ClusterUid = snapshot.Identity?.Uid ?? "",
 
         // The maximum size of one part, and of all parts together.

@@ -35,6 +35,7 @@ internal sealed partial class BackupService(
         var read = largeReads.Begin(context.GetHttpContext())!;
         var cancellationToken = context.CancellationToken;
         var description = CreateDescription(snapshot);
+        description.Omissions.AddRange(BackupFormat.ListOmissions(snapshot, formatLevel));
         await read.SendAsync(responseStream, new TakeBackupResponse { Description = description }, cancellationToken);
         await read.TakeTurnAsync(cancellationToken);
         var bufferedBytes = 0;

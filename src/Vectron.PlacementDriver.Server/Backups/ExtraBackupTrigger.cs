@@ -105,6 +105,7 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
         after.Workers.FindChangesSince(before.Workers).Any(ChangesWorkerSet)
         || after.Shards.FindChangesSince(before.Shards).Any(ChangesPlacementOrMarks)
         || HasCollectionChanged(before, after)
+        || before.PoolMembers != after.PoolMembers
         || !(before.Revocations ?? []).SequenceEqual(after.Revocations ?? []);
 
     // A collection's routes, its creation and its deletion need no check, because they also change its shards.

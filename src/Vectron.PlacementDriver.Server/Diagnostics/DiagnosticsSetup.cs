@@ -23,6 +23,7 @@ internal static class DiagnosticsSetup
             .AddSingleton<ServerMetrics>()
             .AddSingleton<StateMetrics>()
             .AddSingleton<SizeMetrics>()
+            .AddSingleton<PoolMetrics>()
             .AddSingleton<HealthMetrics>()
             .AddSingleton<SchedulingMetrics>()
             .AddSingleton<StateReporter>();
@@ -35,6 +36,7 @@ internal static class DiagnosticsSetup
         _ = endpoints.ServiceProvider.GetRequiredService<ServerMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<StateMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<SizeMetrics>();
+        _ = endpoints.ServiceProvider.GetRequiredService<PoolMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<HealthMetrics>();
         _ = endpoints.ServiceProvider.GetRequiredService<SchedulingMetrics>();
         endpoints.MapPrometheusScrapingEndpoint(

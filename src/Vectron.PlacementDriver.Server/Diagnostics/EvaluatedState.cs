@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Health.Nodes;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.Planning.Sizes;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.StateMachine.State;
@@ -13,6 +14,7 @@ internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport re
 {
     private readonly Lazy<StateSummary> summary = new(() => StateSummary.Of(snapshot));
     private readonly Lazy<SizeMap> sizes = new(() => SizeMap.Of(snapshot));
+    private readonly Lazy<ImmutableArray<PoolCapacity>> pools = new(() => PoolCapacity.List(snapshot));
     private readonly Lazy<ImmutableArray<ZoneLoss>> zoneLosses = new(() => ZoneLoss.Of(snapshot));
     private readonly Lazy<HealthFinding[]> addressFindings = new(() => CheckAddresses(snapshot));
 
@@ -27,6 +29,9 @@ internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport re
 
     /// <summary>The sizes of the shards and collections.</summary>
     public SizeMap Sizes => sizes.Value;
+
+    /// <summary>What each pool holds, and what more fits.</summary>
+    public ImmutableArray<PoolCapacity> Pools => pools.Value;
 
     /// <summary>What the loss of each zone would stop.</summary>
     public ImmutableArray<ZoneLoss> ZoneLosses => zoneLosses.Value;

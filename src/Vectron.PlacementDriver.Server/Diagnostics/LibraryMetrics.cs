@@ -35,7 +35,8 @@ internal static class LibraryMetrics
             return MetricStreamConfiguration.Drop;
         }
 
-        if (HighCardinalityNames.Contains(instrument.Name))
+        var isByPool = instrument.Name.StartsWith(PoolMetrics.Prefix, StringComparison.Ordinal);
+        if (isByPool || HighCardinalityNames.Contains(instrument.Name))
         {
             // Keep the exporter's default limit, which is higher than MaxSeries.
             return null;

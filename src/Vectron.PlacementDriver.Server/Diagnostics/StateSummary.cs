@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.Planning.Sizes;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -61,7 +62,10 @@ internal sealed record StateSummary
         foreach (var worker in snapshot.Workers.Values)
         {
             MaxReplicasPerWorker = Math.Max(MaxReplicasPerWorker, worker.Shards.Count);
-            VectorCount += worker.Load.VectorCount;
+
+            // Some workers count each replica, and others send only their total.
+            var counted = worker.ShardLoads.IsEmpty ? null : WorkerSize.Of(snapshot, worker);
+            VectorCount += counted?.Vectors ?? worker.Load.VectorCount;
             MilliQueriesPerSecond += worker.Load.MilliQueriesPerSecond;
             if (worker.IsSuspect)
             {

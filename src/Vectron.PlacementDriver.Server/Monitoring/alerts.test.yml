@@ -138,6 +138,26 @@ tests:
               description: "Writes arrive faster than they are committed; they are refused when the queue is full."
               runbook_url: docs/reference/alerts.md#vectronqueuefilling
 
+  - name: a pool that grows by a tenth of its disks a day, one that stands still, and a first load
+    interval: 5m
+    input_series:
+      - {series: 'vectron_pd_pool_disk_used_bytes{job="vectron-pd",instance="pd1:8001",pool="large"}', values: '1000+1x120'}
+      - {series: 'vectron_pd_pool_disk_used_bytes{job="vectron-pd",instance="pd1:8001",pool="default"}', values: '2500x120'}
+      - {series: 'vectron_pd_pool_disk_used_bytes{job="vectron-pd",instance="pd1:8001",pool="new"}', values: '_x80 0+20x40'}
+      - {series: 'vectron_pd_pool_disk_limit_bytes{job="vectron-pd",instance="pd1:8001",pool="large"}', values: '2880x120'}
+      - {series: 'vectron_pd_pool_disk_limit_bytes{job="vectron-pd",instance="pd1:8001",pool="default"}', values: '2880x120'}
+      - {series: 'vectron_pd_pool_disk_limit_bytes{job="vectron-pd",instance="pd1:8001",pool="new"}', values: '2880x120'}
+    alert_rule_test:
+      - {eval_time: 5h, alertname: VectronPoolFilling, exp_alerts: []}
+      - eval_time: 9h
+        alertname: VectronPoolFilling
+        exp_alerts:
+          - exp_labels: {severity: warning, job: vectron-pd, pool: large}
+            exp_annotations:
+              summary: "The disks of pool large will be full within a week"
+              description: "At the high-water mark, repairs stop. See 'vectron-pd pools', and add workers to the pool."
+              runbook_url: docs/reference/alerts.md#vectronpoolfilling
+
   - name: a node that is down
     interval: 15s
     input_series:

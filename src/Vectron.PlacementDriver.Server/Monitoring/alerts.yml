@@ -289,6 +289,19 @@ groups:
           description: "A node whose disk is full stops rather than lose anything."
           runbook_url: docs/reference/alerts.md#vectrondiskfilling
 
+      # A forecast from less than six hours would mistake a first load for a trend.
+      - alert: VectronPoolFilling
+        expr: >-
+          max by (job, pool) (
+          predict_linear(vectron_pd_pool_disk_used_bytes[1d], 7 * 86400) / vectron_pd_pool_disk_limit_bytes
+          and vectron_pd_pool_disk_used_bytes offset 6h) >= 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The disks of pool {{ $labels.pool }} will be full within a week"
+          description: "At the high-water mark, repairs stop. See 'vectron-pd pools', and add workers to the pool."
+          runbook_url: docs/reference/alerts.md#vectronpoolfilling
+
       - alert: VectronAuditLinesDropped
         expr: increase(vectron_pd_log_lines_dropped_total{kind="audit"}[15m]) > 0
         labels: {severity: critical}

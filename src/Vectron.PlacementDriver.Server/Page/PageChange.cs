@@ -65,6 +65,9 @@ internal sealed record PageChange
     /// <summary>All splits and merges that are requested or running.</summary>
     public required IReadOnlyList<PageSplit> Splits { get; init; }
 
+    /// <summary>All pools.</summary>
+    public required IEnumerable<PagePool> Pools { get; init; }
+
     /// <summary>The new events.</summary>
     public required PageHistory History { get; init; }
 
@@ -112,6 +115,7 @@ internal sealed record PageChange
             ShardsGone = [.. GetRemoved(changes.Shards).Select(shard => shard.Id)],
             Sizes = PageSize.Between(previous?.Source.Sizes, current.Source.Sizes),
             Splits = current.Splits,
+            Pools = current.Source.Pools.Select(PagePool.Of),
             History = PageHistory.Between(oldSnapshot, newSnapshot),
         };
     }

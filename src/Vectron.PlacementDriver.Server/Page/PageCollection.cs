@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Pools;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -11,6 +12,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="UseZones">The zones that replicas may be in; empty for any.</param>
 /// <param name="AvoidZones">The zones that replicas must not be in.</param>
 /// <param name="Capabilities">The capabilities that a worker needs to hold a replica.</param>
+/// <param name="Pool">The pool of the workers that hold its replicas.</param>
 /// <param name="IsProtected">Whether the collection is protected from deletion.</param>
 internal sealed record PageCollection(
     string Name,
@@ -21,6 +23,7 @@ internal sealed record PageCollection(
     IReadOnlyList<string> UseZones,
     IReadOnlyList<string> AvoidZones,
     IReadOnlyList<string> Capabilities,
+    string Pool,
     bool IsProtected)
 {
     /// <summary>Describes a collection.</summary>
@@ -33,5 +36,6 @@ internal sealed record PageCollection(
         collection.Placement.UseZones,
         collection.Placement.AvoidZones,
         collection.Placement.RequiredCapabilities,
+        PoolName.Of(collection.Placement.Pool),
         collection.IsDeleteProtected);
 }

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Vectron.PlacementDriver.Health.Advice;
 using Vectron.PlacementDriver.Planning.Diagnosis;
+using Vectron.PlacementDriver.Planning.Sizes;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -26,6 +27,8 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Disk">Disk usage at the last heartbeat, in percent; null if it is not reported.</param>
 /// <param name="Qps">Queries per second; null while the worker sends no heartbeats.</param>
 /// <param name="Vectors">The number of vectors that the worker stores; null if it is not reported.</param>
+/// <param name="Bytes">Their size; null if it is not reported.</param>
+/// <param name="Pool">The worker's pool; empty for a search-only worker.</param>
 /// <param name="Replicas">The number of replicas assigned to the worker.</param>
 /// <param name="StrangeShardId">A shard that the worker runs but that was never assigned to it; 0 for none.</param>
 /// <param name="ShowsLaterState">
@@ -53,6 +56,8 @@ internal sealed record PageWorker(
     double? Disk,
     double? Qps,
     long? Vectors,
+    long? Bytes,
+    string Pool,
     int Replicas,
     [property: JsonPropertyName("strange")] ulong StrangeShardId,
     [property: JsonPropertyName("later")] bool ShowsLaterState,
@@ -69,6 +74,7 @@ internal sealed record PageWorker(
             rawLoad.CpuMilliPercent, rawLoad.MemoryMilliPercent, rawLoad.DiskMilliPercent, rawLoad.VectorCount);
         var queriesPerSecond = rawLoad.MilliQueriesPerSecond / MilliUnitsPerUnit;
         var isSilent = !worker.Healthy;
+        var size = state.Source.Sizes.Total is not null ? WorkerSize.Of(state.Snapshot, worker) : null;
         return new PageWorker(
             Id: worker.Id,
             Grpc: worker.GrpcAddress,
@@ -88,7 +94,9 @@ internal sealed record PageWorker(
             Memory: isSilent ? null : load.MemoryPercent,
             Disk: load.DiskPercent,
             Qps: isSilent ? null : queriesPerSecond,
-            Vectors: load.Vectors,
+            Vectors: size?.Vectors ?? load.Vectors,
+            Bytes: size?.Bytes,
+            Pool: worker.ShownPool,
             Replicas: worker.Shards.Count,
             StrangeShardId: worker.StrangeShardId,
             ShowsLaterState: worker.ShowsLaterState == true,

@@ -29,6 +29,7 @@ internal static class RpcSetup
         Admin.MemberService.Descriptor,
         Admin.ClusterService.Descriptor,
         Admin.WorkerService.Descriptor,
+        Admin.PoolService.Descriptor,
         Admin.CollectionService.Descriptor,
         Admin.OperationsService.Descriptor,
         Admin.WatchService.Descriptor,
@@ -57,6 +58,7 @@ internal static class RpcSetup
             .AddSingleton<RpcInterceptor>()
             .AddSingleton<PlacementService>()
             .AddSingleton<WorkerService>()
+            .AddSingleton<PoolService>()
             .AddSingleton<CollectionService>()
             .AddSingleton<ShardIdGuard>()
             .AddSingleton<CollectionCreator>()
@@ -115,6 +117,7 @@ internal static class RpcSetup
         Admin.MemberService.BindService(binder, Get<MemberService>());
         Admin.ClusterService.BindService(binder, Get<ClusterService>());
         Admin.WorkerService.BindService(binder, Get<WorkerService>());
+        Admin.PoolService.BindService(binder, Get<PoolService>());
         Admin.CollectionService.BindService(binder, Get<CollectionService>());
         Admin.OperationsService.BindService(binder, Get<OperationsService>());
         Admin.WatchService.BindService(binder, Get<WatchService>());

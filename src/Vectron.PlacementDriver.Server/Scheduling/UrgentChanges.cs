@@ -42,7 +42,7 @@ internal static class UrgentChanges
 
         // An operator's rebalance ends the wait for a new worker.
         var hasWaitEnded = before.JoinedUnixMs is not null && after.JoinedUnixMs is null;
-        return hasJoined || isUndrained || hasWaitEnded;
+        return hasJoined || isUndrained || hasWaitEnded || before.Pool != after.Pool;
     }
 
     // An operator's rebalance starts only the first moves, and balancing must go on from there.

@@ -84,6 +84,9 @@ internal static class AccessPolicy
                 ("RepairCopies", new(Role.Operator, IsAudited: true)),
             ]),
         CreateServiceRules(
+            "vectron.placementdriver.admin.v1.PoolService",
+            [("ListPools", new(Viewers)), ("SetWorkerPool", new(Role.Operator, IsAudited: true))]),
+        CreateServiceRules(
             "vectron.placementdriver.admin.v1.CollectionService",
             [
                 ("GetPlacement", new(Viewers)),

@@ -44,6 +44,7 @@ internal static class RetainedMemory
             Idempotency = empty.Idempotency,
             IncomingBackup = null,
             Revocations = null,
+            PoolMembers = empty.PoolMembers,
             AbsentWorkers = empty.AbsentWorkers,
             WorkerIdsByRaftAddress = empty.WorkerIdsByRaftAddress,
             Rerankers = empty.Rerankers,

@@ -41,6 +41,7 @@ internal static class StateMessages
         view.InMaintenance = worker.IsInMaintenance;
         view.Suspect = worker.IsSuspect;
         view.Capabilities.AddRange(worker.Capabilities);
+        view.Pool = worker.ShownPool;
         view.Rack = worker.Location.Rack;
         view.Zone = worker.Location.Zone;
         view.Region = worker.Location.Region;
@@ -89,6 +90,7 @@ internal static class StateMessages
         RequiredCapabilities = { collection.Placement.RequiredCapabilities },
         UseZones = { collection.Placement.UseZones },
         AvoidZones = { collection.Placement.AvoidZones },
+        Pool = collection.Placement.Pool ?? "",
     };
 
     /// <summary>

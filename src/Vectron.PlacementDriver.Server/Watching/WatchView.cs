@@ -58,7 +58,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
         foreach (var workers in snapshot.Workers.Values.Where(ShowsWorker).Chunk(ObjectsPerPart))
         {
-            yield return new SnapshotPart(() => BuildPart(workers, skipped));
+            yield return new SnapshotPart(() => Complete(BuildPart(workers, skipped)));
         }
 
         foreach (var collections in FindVisibleCollections(snapshot).Chunk(ObjectsPerPart))
@@ -185,6 +185,11 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
     private static StateView AddSizes(StateView part, PlacementSnapshot snapshot)
     {
+        foreach (var worker in part.Workers)
+        {
+            worker.Size = StateMessages.Of(WorkerSize.Of(snapshot, snapshot.Workers[worker.WorkerId]));
+        }
+
         foreach (var collection in part.Collections)
         {
             collection.Size = StateMessages.Of(DataSize.Of(snapshot, snapshot.Collections[collection.Name]));

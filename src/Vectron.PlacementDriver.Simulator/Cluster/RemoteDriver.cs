@@ -82,6 +82,8 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         Protocol.Admin.V1.RecordScrubRequest scrub => (await client.Admin.RecordScrubAsync(scrub)).Value,
         Protocol.Admin.V1.RepairCopiesRequest repair => (await client.Admin.RepairCopiesAsync(repair)).Value,
         Protocol.Admin.V1.SplitCollectionRequest split => (await client.Admin.SplitCollectionAsync(split)).Value,
+        Protocol.Admin.V1.SetWorkerPoolRequest pool => (await client.Admin.SetWorkerPoolAsync(pool)).Value,
+        Protocol.Admin.V1.SetPlacementRequest rules => (await client.Admin.SetPlacementAsync(rules)).Value,
         RebalanceRequest rebalance => (await client.RebalanceAsync(rebalance)).Value,
         ListWorkersRequest list => (await client.ListWorkersAsync(list)).Value,
         CreateCollectionRequest create => (await client.CreateCollectionAsync(create)).Value,

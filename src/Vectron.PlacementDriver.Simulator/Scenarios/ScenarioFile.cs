@@ -154,12 +154,21 @@ internal static class ScenarioFile
     private static void ValidateStep(Scenario scenario, ScenarioStep step)
     {
         EnsureInRange("times", step.Times, 1, MaxStepRepetitions);
-        var needsCollection = step.Do is StepKind.Create or StepKind.Delete or StepKind.SetFactor or StepKind.Split;
+        var needsCollection = step.Do
+            is StepKind.Create or StepKind.Delete or StepKind.SetFactor or StepKind.Split or StepKind.SetPool;
         var hasCollection = step.Collection.Length > 0;
         if (needsCollection != hasCollection)
         {
             throw new FormatException($"{step}: collection is '{step.Collection}', "
-                + "but it is required for create, delete, set_factor and split steps and not allowed for other steps");
+                + "but it is required for create, delete, set_factor, set_pool and split steps "
+                + "and not allowed for other steps");
+        }
+
+        var needsPool = step.Do is StepKind.AddToPool or StepKind.SetPool;
+        if (needsPool != (step.Pool.Length > 0))
+        {
+            throw new FormatException($"{step}: pool is '{step.Pool}', "
+                + "but it is required for add_to_pool and set_pool steps and not allowed for other steps");
         }
 
         var isValidFactor = step.Value is 1 or 3 or 5 or 7;

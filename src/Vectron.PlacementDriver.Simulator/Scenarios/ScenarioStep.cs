@@ -24,6 +24,9 @@ internal sealed record ScenarioStep
     /// <summary>The collection to create, delete or change.</summary>
     public string Collection { get; init; } = "";
 
+    /// <summary>The pool for the workers or the collection.</summary>
+    public string Pool { get; init; } = "";
+
     /// <summary>The setting to change.</summary>
     public string Setting { get; init; } = "";
 
@@ -65,6 +68,7 @@ internal sealed record ScenarioStep
             StepKind.Driver => $"driver ({Fault})",
             StepKind.Set => FormattableString.Invariant($"set {Setting} to {Value}"),
             StepKind.SetFactor => FormattableString.Invariant($"set factor {Value} for"),
+            StepKind.AddToPool or StepKind.SetPool => $"pool {Pool} for",
             StepKind.UpdateVectors or StepKind.DeleteVectors => FormattableString.Invariant($"{Do} ({Value} %)"),
             StepKind.LoseWrites or StepKind.Split or StepKind.Slow or StepKind.FillDisk =>
                 FormattableString.Invariant($"{Do} ({Value})"),

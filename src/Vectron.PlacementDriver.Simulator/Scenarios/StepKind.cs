@@ -117,4 +117,10 @@ internal enum StepKind
 
     /// <summary>Other files fill the workers' disks up to a percentage.</summary>
     FillDisk,
+
+    /// <summary>Asks the driver to put workers in a pool, by their Raft addresses.</summary>
+    AddToPool,
+
+    /// <summary>Asks the driver to move a collection to a pool.</summary>
+    SetPool,
 }

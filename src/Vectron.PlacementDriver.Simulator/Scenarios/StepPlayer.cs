@@ -67,6 +67,16 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             case StepKind.Decommission:
                 Decommission([.. cluster.Scenario.SelectWorkers(step.Workers).Select(cluster.GetProcess)]);
                 break;
+            case StepKind.AddToPool:
+                AddToPool(step.Pool, cluster.Scenario.SelectWorkers(step.Workers).Select(cluster.GetProcess));
+                break;
+            case StepKind.SetPool:
+                SendOrCountRefusal(new Protocol.Admin.V1.SetPlacementRequest
+                {
+                    Collection = cluster.GetFullName(step.Collection),
+                    Changes = new() { Pool = step.Pool },
+                });
+                break;
             case StepKind.PowerCut:
                 foreach (var process in cluster.Processes.Where(process => process.IsUp))
                 {
@@ -152,23 +162,20 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         cluster.Network.SetReplicationFactor(name, factor, acceptsLoss);
     }
 
-    private void Split(string collection, int shards)
-    {
-        var request = new Protocol.Admin.V1.SplitCollectionRequest
+    private void Split(string collection, int shards) => SendOrCountRefusal(
+        new Protocol.Admin.V1.SplitCollectionRequest
         {
             Collection = cluster.GetFullName(collection),
             Shards = shards,
             WithoutBackup = true,
-        };
-        SendUntilOkOrAllowedError(request, allowedError: StatusCode.FailedPrecondition, onDone: result =>
-        {
-            if (result.Status == StatusCode.FailedPrecondition)
-            {
-                cluster.Log($"refused: {result.Detail}");
-                cluster.RefusalCount++;
-            }
         });
-    }
+
+    private void AddToPool(string pool, IEnumerable<WorkerProcess> processes) => SendOrCountRefusal(
+        new Protocol.Admin.V1.SetWorkerPoolRequest
+        {
+            Pool = pool,
+            Workers = { processes.Select(process => process.Worker.Profile.RaftAddress) },
+        });
 
     private void PlayOnWorker(ScenarioStep step, WorkerProcess process)
     {
@@ -318,16 +325,19 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     private void AskToLeave(WorkerProcess[] processes, IMessage request)
     {
         Array.ForEach(processes, process => process.IsLeaving = true);
+        SendOrCountRefusal(request, onRefused: () => Array.ForEach(processes, process => process.IsLeaving = false));
+    }
+
+    private void SendOrCountRefusal(IMessage request, Action? onRefused = null) =>
         SendUntilOkOrAllowedError(request, allowedError: StatusCode.FailedPrecondition, onDone: result =>
         {
             if (result.Status == StatusCode.FailedPrecondition)
             {
                 cluster.Log($"refused: {result.Detail}");
                 cluster.RefusalCount++;
-                Array.ForEach(processes, process => process.IsLeaving = false);
+                onRefused?.Invoke();
             }
         });
-    }
 
     private void Undrain(WorkerProcess process)
     {

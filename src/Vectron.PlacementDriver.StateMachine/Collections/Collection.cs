@@ -23,7 +23,7 @@ public sealed record Collection
     public required int ReplicationFactor { get; init; }
 
     /// <summary>The rules for where the collection's replicas may be placed.</summary>
-    public CollectionPlacement Placement { get; init; } = CollectionPlacement.Anywhere;
+    public CollectionPlacement Placement { get; init; } = CollectionPlacement.Default;
 
     /// <summary>Maps keys to shards; also lists the shards in order of key range.</summary>
     public required RouteTable Routes { get; init; }

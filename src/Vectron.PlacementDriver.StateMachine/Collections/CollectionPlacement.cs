@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Pools;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -19,37 +21,49 @@ public sealed record CollectionPlacement(
 {
     private const int MaxListLength = 64;
 
-    /// <summary>No restrictions.</summary>
-    public static CollectionPlacement Anywhere { get; } = new([], [], []);
+    /// <summary>Any worker of the default pool.</summary>
+    public static CollectionPlacement Default { get; } = new([], [], []);
 
-    /// <summary>Whether there are no restrictions.</summary>
-    internal bool IsUnrestricted => RequiredCapabilities.IsEmpty && UseZones.IsEmpty && AvoidZones.IsEmpty;
+    /// <summary>The pool whose workers may hold replicas; null for the default pool.</summary>
+    [SinceLevel(Level14.Pools)]
+    public string? Pool { get; init; }
+
+    /// <summary>Whether the rules may forbid some workers of their pool.</summary>
+    internal bool NarrowsPool => !RequiredCapabilities.IsEmpty || !UseZones.IsEmpty || !AvoidZones.IsEmpty;
+
+    /// <summary>Any worker of a pool, by its stored name.</summary>
+    internal static CollectionPlacement InPool(string? pool) => pool is null ? Default : Default with { Pool = pool };
 
     /// <summary>Whether both placements have the same restrictions.</summary>
     public bool Equals(CollectionPlacement? other) => other is not null
+        && Pool == other.Pool
         && RequiredCapabilities.SequenceEqual(other.RequiredCapabilities)
         && UseZones.SequenceEqual(other.UseZones)
         && AvoidZones.SequenceEqual(other.AvoidZones);
 
     /// <inheritdoc/>
     public override int GetHashCode() =>
-        unchecked(Hash(RequiredCapabilities) + (31 * Hash(UseZones)) + (961 * Hash(AvoidZones)));
+        unchecked(Hash([Pool ?? "", .. RequiredCapabilities]) + (31 * Hash(UseZones)) + (961 * Hash(AvoidZones)));
 
     /// <summary>
     /// Finds the first requirement that a worker does not meet; null when the worker may host replicas.
     /// </summary>
-    /// <param name="capabilities">The capabilities that the worker announces.</param>
-    /// <param name="zone">The zone of the worker.</param>
-    internal CodedMessage? FindUnmetRequirement(ImmutableArray<string> capabilities, string zone)
+    internal CodedMessage? FindUnmetRequirement(Worker worker)
     {
+        if (worker.Pool != Pool)
+        {
+            return MessageCode.LacksPool.With(PoolName.Of(Pool));
+        }
+
         foreach (var required in RequiredCapabilities)
         {
-            if (!capabilities.Contains(required))
+            if (!worker.Capabilities.Contains(required))
             {
                 return MessageCode.LacksCapability.With(required);
             }
         }
 
+        var zone = worker.Location.Zone;
         var isInAllowedZone = UseZones.IsEmpty || UseZones.Contains(zone);
         if (!isInAllowedZone)
         {
@@ -63,6 +77,11 @@ public sealed record CollectionPlacement(
     /// <summary>Whether a worker satisfies the rules. Unlike <see cref="FindUnmetRequirement"/>, this allocates nothing.</summary>
     internal bool Allows(Worker worker)
     {
+        if (worker.Pool != Pool)
+        {
+            return false;
+        }
+
         foreach (var required in RequiredCapabilities)
         {
             if (!worker.Capabilities.Contains(required))
@@ -78,7 +97,7 @@ public sealed record CollectionPlacement(
 
     /// <summary>The workers that satisfy the rules.</summary>
     internal ImmutableArray<Worker> Filter(ImmutableArray<Worker> workers) =>
-        IsUnrestricted ? workers : [.. workers.Where(Allows)];
+        workers.RemoveAll(worker => !Allows(worker));
 
     /// <summary>Returns rules that allow the same workers, without the names of zones that have no effect.</summary>
     /// <param name="existingZones">The zones of all workers.</param>
@@ -95,14 +114,21 @@ public sealed record CollectionPlacement(
         return usedZones.IsEmpty ? this : this with { UseZones = usedZones, AvoidZones = [] };
     }
 
-    /// <summary>Returns the same rules with every list sorted and deduplicated.</summary>
-    internal CollectionPlacement Normalize() => new(SortDistinct(RequiredCapabilities), SortDistinct(UseZones), SortDistinct(AvoidZones));
+    /// <summary>Returns the same rules in their stored form, with every list sorted and deduplicated.</summary>
+    internal CollectionPlacement Normalize()
+    {
+        var pool = PoolName.ToStored(Pool);
+        return NarrowsPool
+            ? new(SortDistinct(RequiredCapabilities), SortDistinct(UseZones), SortDistinct(AvoidZones)) { Pool = pool }
+            : InPool(pool);
+    }
 
     /// <summary>Returns an error message for the first invalid rule; null when all are valid.</summary>
     internal string? Validate() =>
         ValidateList("required capability", RequiredCapabilities)
         ?? ValidateList("zone to use", UseZones)
-        ?? ValidateList("zone to avoid", AvoidZones);
+        ?? ValidateList("zone to avoid", AvoidZones)
+        ?? (Pool is null ? null : PoolName.Validate(Pool));
 
     private static string? ValidateList(string fieldName, ImmutableArray<string> values)
     {

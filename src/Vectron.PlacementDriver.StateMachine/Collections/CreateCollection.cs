@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
@@ -43,6 +44,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => this switch
     {
+        { Options.Placement.Pool: not null } => Level14.Pools,
         { FirstShardId: not null } => Level12.DistinctShardIds,
         { Options: not null } => Level3.CollectionOptions,
         _ => FeatureLevels.First,
@@ -85,6 +87,11 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return freeze.Reject(MessageCode.CollectionNotCreated.With(Name));
         }
 
+        if (PoolGuard.FindUnknownPool(draft, GetRequestedRules().Pool) is { } unknownPool)
+        {
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, unknownPool);
+        }
+
         if (FindExceededLimit(draft) is { } limit)
         {
             return CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
@@ -123,7 +130,9 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     private int GetReplicationFactor(IPlacementState state) =>
         Options is { ReplicationFactor: > 0 } ? Options.ReplicationFactor : state.Settings.ReplicationFactor;
 
-    private CollectionPlacement GetRequestedRules() => Options?.Placement ?? CollectionPlacement.Anywhere;
+    private CollectionPlacement GetRequestedRules() => Options is { Placement: var rules }
+        ? rules with { Pool = PoolName.ToStored(rules.Pool) }
+        : CollectionPlacement.Default;
 
     private CollectionPlacement GetRules(IPlacementState state) =>
         DotRule.AddRequirement(state, Distance, GetRequestedRules());
@@ -238,8 +247,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
 
         draft.PutNew(shards);
         var routes = Array.ConvertAll(shards, shard => (ShardId: shard.Id, shard.Range));
-        var rules = GetRules(draft);
-        var placement = rules.IsUnrestricted ? CollectionPlacement.Anywhere : rules.Normalize();
+        var placement = GetRules(draft).Normalize();
         draft.Put(new Collection
         {
             Name = Name,
@@ -256,6 +264,11 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             HistorySubject.Collection,
             MessageCode.CollectionCreated.With(Name, ranges.Length, routes[0].ShardId, routes[^1].ShardId),
             collection: Name);
+        if (placement.Pool is { } pool)
+        {
+            var message = MessageCode.CollectionBeganInPool.With(Name, pool);
+            draft.AddHistoryEntry(HistorySubject.Collection, message, collection: Name);
+        }
     }
 
     private Shard CreateShard(ulong id, KeyRange range, ReplicaSet replicaSet, PlacementDraft draft) => new()

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.Collections;
@@ -11,7 +12,9 @@ namespace Vectron.PlacementDriver.StateMachine.Collections;
 /// </summary>
 /// <param name="Name">The collection.</param>
 /// <param name="ReplicationFactor">Replicas per shard: 1 to 7, and odd unless forced.</param>
-/// <param name="Placement">The rules for where the replicas may be placed.</param>
+/// <param name="Placement">
+/// The rules for where the replicas may be placed. Without a pool, the collection stays in its own.
+/// </param>
 /// <param name="Forced">
 /// Whether to accept an even factor. An even factor tolerates no more failures than the next lower odd factor, but
 /// its majority needs one more vote.
@@ -33,8 +36,23 @@ public sealed record SetCollectionPlacement(
     public NamedRules? Only { get; init; }
 
     /// <inheritdoc/>
+    /// <summary>True to change the pool even if <see cref="PoolGuard"/> objects; otherwise null.</summary>
+    public bool? ForcesPool { get; init; }
+
+    /// <summary>The rules that the command gives a collection.</summary>
+    public CollectionPlacement GetRules(Collection collection)
+    {
+        var lists = Only?.Merge(Placement, collection.Placement) ?? Placement;
+        return (lists with { Pool = Placement.Pool ?? collection.Placement.Pool }).Normalize();
+    }
+
     public override int GetRequiredFeatureLevel()
     {
+        if (Placement.Pool is not null || ForcesPool is not null)
+        {
+            return Level14.Pools;
+        }
+
         if (Only is not null)
         {
             return Level12.PartialRuleChanges;
@@ -57,7 +75,19 @@ public sealed record SetCollectionPlacement(
         }
 
         var factor = Only is { ReplicationFactor: false } ? collection.ReplicationFactor : ReplicationFactor;
-        var placement = (Only?.Merge(Placement, collection.Placement) ?? Placement).Normalize();
+        var placement = GetRules(collection);
+        if (placement.Pool != collection.Placement.Pool)
+        {
+            var refusal = PoolGuard.FindUnknownPool(draft, placement.Pool)
+                ?? (ForcesPool == true ? null : PoolGuard.FindHarmOfMoving(draft, collection, placement, factor));
+            if (refusal is { } reason)
+            {
+                return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, reason);
+            }
+
+            collection = SetPool(draft, collection, placement.Pool);
+        }
+
         if (collection.ReplicationFactor != factor || collection.Placement != placement)
         {
             SetFactorAndRules(draft, collection, factor, placement);
@@ -66,6 +96,17 @@ public sealed record SetCollectionPlacement(
         // This comes second, because the new factor decides which shards have a surplus.
         SetAcceptsLoss(draft, collection, factor, acceptsLoss: AcceptsLoss == true);
         return CommandOutcome.Accepted();
+    }
+
+    private Collection SetPool(PlacementDraft draft, Collection collection, string? pool)
+    {
+        var changed = collection with { Placement = collection.Placement with { Pool = pool } };
+        draft.Put(changed);
+        draft.AddHistoryEntry(
+            HistorySubject.Collection,
+            MessageCode.CollectionChangedPool.With(Name, PoolName.Of(collection.Placement.Pool), PoolName.Of(pool)),
+            collection: Name);
+        return changed;
     }
 
     private void SetFactorAndRules(

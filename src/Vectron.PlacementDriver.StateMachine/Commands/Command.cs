@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Peers;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
@@ -89,6 +90,7 @@ namespace Vectron.PlacementDriver.StateMachine.Commands;
 [JsonDerivedType(typeof(RevokeName), "revokeName")]
 [JsonDerivedType(typeof(AdmitName), "admitName")]
 [JsonDerivedType(typeof(AdoptRevocations), "adoptRevocations")]
+[JsonDerivedType(typeof(SetWorkerPool), "setWorkerPool")]
 public abstract record Command
 {
     /// <summary>

@@ -13,6 +13,8 @@ internal static class ChangeKinds
         MessageCode.CollectionCreated => "collection-created",
         MessageCode.CollectionDeleted => "collection-deleted",
         MessageCode.CollectionPlacementSet => "rules-set",
+        MessageCode.CollectionChangedPool => "collection-pool-set",
+        MessageCode.WorkerChangedPool or MessageCode.AddressChangedPool => "worker-pool-set",
         MessageCode.CollectionProtected => "collection-protected",
         MessageCode.CollectionUnprotected => "collection-unprotected",
         MessageCode.LossAccepted => "loss-accepted",

@@ -110,7 +110,7 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderTooClose, "worker {0} is too close to the shard's other replicas: "
             + "{1} in its zone, {2} in its rack"),
         (MessageCode.DeciderHasAll, "worker {0} meets the rules of collection '{1}'"),
-        // {1} is one of the three Lacks texts that follow.
+        // {1} is one of the Lacks texts.
         (MessageCode.DeciderLacks, "worker {0} lacks {1}, which collection '{2}' requires"),
         (MessageCode.LacksCapability, "capability '{0}'"),
         (MessageCode.LacksOtherZone, "a zone other than '{0}'"),

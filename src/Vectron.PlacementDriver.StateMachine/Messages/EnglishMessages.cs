@@ -13,7 +13,7 @@ internal static partial class EnglishMessages
         [
             .. Placement, .. Cluster, .. Entities, .. Moves, .. Plans, .. Copies, .. Scrubs, .. Splits,
             .. PlacementFixes,
-            .. Planning, .. Revocations, .. Repairs, .. Events,
+            .. Planning, .. Revocations, .. Repairs, .. Events, .. Pools,
         ]);
 
     /// <summary>Has the texts of <see cref="Table"/>, but neither shortens nor escapes what it quotes.</summary>

@@ -43,6 +43,12 @@ internal static class ForecastMessages
         (MessageCode.SchedulingPausedBecause, "{0} would be paused: {1}"),
         (MessageCode.SchedulingResumed, "{0} would be resumed"),
 
+        (MessageCode.WorkerChangedPool, "worker {0} would go from pool '{1}' to pool '{2}'"),
+        (MessageCode.AddressChangedPool,
+            "the address {0}, where no worker is registered, would go from pool '{1}' to pool '{2}'"),
+        (MessageCode.CollectionChangedPool, "collection {0:q} would go from pool '{1}' to pool '{2}'"),
+        (MessageCode.CollectionBeganInPool, "collection {0:q} would be in pool '{1}'"),
+
         (MessageCode.NameRevoked, "the certificates and tokens of {0} would be revoked"),
         (MessageCode.NameAdmitted, "{0} would be admitted, so that its new certificates and tokens work"),
 

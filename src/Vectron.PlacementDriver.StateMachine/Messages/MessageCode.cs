@@ -260,4 +260,8 @@ internal enum MessageCode
     CopyGivenUp, TargetOutvoted, TooManyStoppedGroups,
     WorkersWithoutSplit, DeciderKnowsLog, ShardNeedsSplit, RegistrationWithoutSplit, CountsOfZeroDoubted,
     SealAwaitsWorker, SealAwaitsRoutes, DisksMayBeTooFullToSplit, SplitOverfillsSearchList,
+    WorkerChangedPool, AddressChangedPool, CollectionChangedPool, CollectionBeganInPool, LacksPool, UnknownPool,
+    TooManyPools, TooManyPoolMembers, RetiredWorkerInNoPool, SearchOnlyWorkerInNoPool, MemberNamedByGrpcAddress,
+    PoolTooSmall, PoolSpreadsWorse, PoolHarmToCollection, PoolHarmToNewCollections,
+    PoolDomainZone, PoolDomainRack, PoolDomainHost,
 }

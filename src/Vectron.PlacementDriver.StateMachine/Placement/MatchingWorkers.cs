@@ -28,12 +28,10 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     /// <summary>
     /// All matching workers that are neither retired nor search-only, even if they are down, draining or full.
     /// </summary>
-    public Topology Known => knownTopology ??= CreateTopology(rules.Filter(context.PossibleHosts));
+    public Topology Known => knownTopology ??= CreateTopology(context.PossibleHostsByPool.Filter(rules));
 
     /// <summary>The matching workers that may get replicas now, in order of their ids.</summary>
-    public ImmutableArray<Worker> EligibleWorkers => eligibleWorkers ??= rules.IsUnrestricted
-        ? context.Eligible
-        : Known.Workers.RemoveAll(worker => !context.IsAmongEligible(worker));
+    public ImmutableArray<Worker> EligibleWorkers => eligibleWorkers ??= context.EligibleByPool.Filter(rules);
 
     /// <summary>The <see cref="EligibleWorkers"/> by zone and rack.</summary>
     public Topology Eligible => eligibleTopology ??= Narrow(Known, subset: EligibleWorkers);

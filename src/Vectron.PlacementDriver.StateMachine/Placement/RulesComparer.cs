@@ -10,7 +10,12 @@ internal sealed class RulesComparer : IComparer<CollectionPlacement>
 
     public int Compare(CollectionPlacement? x, CollectionPlacement? y)
     {
-        var order = CompareNames(x!.UseZones, y!.UseZones);
+        var order = string.CompareOrdinal(x!.Pool, y!.Pool);
+        if (order == 0)
+        {
+            order = CompareNames(x.UseZones, y.UseZones);
+        }
+
         if (order == 0)
         {
             order = CompareNames(x.AvoidZones, y.AvoidZones);

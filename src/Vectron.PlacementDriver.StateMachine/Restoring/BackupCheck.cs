@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Settings;
 
 namespace Vectron.PlacementDriver.StateMachine.Restoring;
@@ -32,6 +33,7 @@ internal static class BackupCheck
         return FindIdOutOfRange(MessageCode.BackupWorkerIdTooHigh, workerIds, state.NextWorkerId)
             ?? FindIdOutOfRange(MessageCode.BackupShardIdTooHigh, state.Shards.Keys, state.NextShardId)
             ?? FindIdOutOfRange(MessageCode.BackupRerankerIdTooHigh, state.Rerankers.Keys, state.NextRerankerId)
+            ?? ValidatePools(state)
             ?? ValidateReferencesFromWorkers(state)
             ?? ValidateReferencesFromShards(state);
     }
@@ -47,6 +49,15 @@ internal static class BackupCheck
         }
 
         return null;
+    }
+
+    private static CodedMessage? ValidatePools(PlacementSnapshot state)
+    {
+        var names = state.PoolMembers.Values.Select(member => member.Pool)
+            .Concat(state.Workers.Values.Select(worker => worker.Pool))
+            .Concat(state.Collections.Values.Select(collection => collection.Placement.Pool));
+        var error = names.OfType<string>().Select(PoolName.Validate).OfType<string>().FirstOrDefault();
+        return error is null ? null : CodedMessage.FromText(error);
     }
 
     private static CodedMessage? ValidateReferencesFromWorkers(PlacementSnapshot state)

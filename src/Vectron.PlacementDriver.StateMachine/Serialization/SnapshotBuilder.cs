@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Restoring;
@@ -36,6 +37,7 @@ internal sealed class SnapshotBuilder
     private readonly List<HistoryEntry> history = [];
     private readonly List<HistoryEntry> lastingHistory = [];
     private readonly ImmutableSortedDictionary<string, CollectionOutage>.Builder openOutages;
+    private readonly ImmutableSortedDictionary<string, PoolMember>.Builder poolMembers = PoolMember.None.ToBuilder();
     private readonly List<Revocation> revocations = [];
     private readonly List<ulong> movingShardIds = [];
     private readonly List<ulong> misreplicatedShardIds = [];
@@ -81,6 +83,9 @@ internal sealed class SnapshotBuilder
                 break;
             case { Revocation: { } revocation }:
                 revocations.Add(revocation);
+                break;
+            case { PoolMember: { } member }:
+                poolMembers.Add(member.RaftAddress, member);
                 break;
             case { SettingsRevision: { } revision }:
                 settingsHistory.Add(revision);
@@ -148,6 +153,7 @@ internal sealed class SnapshotBuilder
             Settings = globalValues.Settings,
             SettingsHistory = settingsHistory.ToImmutable(),
             Pauses = globalValues.Pauses,
+            PoolMembers = poolMembers.ToImmutable(),
             Freeze = globalValues.Freeze,
             SkippedShardIds = globalValues.SkippedShardIds,
             LostStateSigns = globalValues.LostStateSigns,

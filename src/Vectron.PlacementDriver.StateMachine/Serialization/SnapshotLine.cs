@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Access;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Peers;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.Shards;
@@ -22,6 +23,9 @@ internal sealed record SnapshotLine
     /// <summary>Level 12 keeps these in the totals, which would be too long for today's limit.</summary>
     [SinceLevel(Level13.LastingRevocations)]
     public Revocation? Revocation { get; init; }
+
+    [SinceLevel(Level14.Pools)]
+    public PoolMember? PoolMember { get; init; }
 
     public SettingsRevision? SettingsRevision { get; init; }
 

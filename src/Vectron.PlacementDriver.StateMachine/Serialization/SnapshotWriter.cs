@@ -105,6 +105,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
         var lastingHistory = includeMessages && knowsOutages ? snapshot.LastingHistory.Entries.AsEnumerable() : [];
         var openOutages = knowsOutages ? snapshot.OpenOutages.Values : [];
         var revocations = level < Level13.LastingRevocations ? [] : snapshot.Revocations ?? [];
+        var poolMembers = level < Level14.Pools ? [] : snapshot.PoolMembers.Values;
         var restoreParts = snapshot.IncomingBackup?.Parts.AsEnumerable() ?? [];
         var collections = snapshot.Collections.Values.Select(ToSnapshotCollection);
         IEnumerable<SnapshotLine>[] sections =
@@ -112,6 +113,7 @@ internal sealed class SnapshotWriter(int level, bool includeMessages, int partBy
             // This line holds the cluster-wide values, such as counters, identity and settings.
             [new SnapshotLine { Totals = CreateGlobals(snapshot, level) }],
             revocations.Select(revocation => new SnapshotLine { Revocation = revocation }),
+            poolMembers.Select(member => new SnapshotLine { PoolMember = member }),
             settingsHistory.Select(revision => new SnapshotLine { SettingsRevision = revision }),
             snapshot.Peers.Values.Select(peer => new SnapshotLine { Peer = peer }),
             snapshot.Workers.Values.Select(worker => new SnapshotLine { Worker = worker }),

@@ -108,7 +108,8 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         var allowedWorkers = draft.FeatureLevel >= Level3.CollectionOptions
             ? collection.Placement.Filter(eligible.Workers)
             : eligible.Workers;
-        return allowedWorkers.IsEmpty ? eligible.Workers : allowedWorkers;
+        var wholePool = CollectionPlacement.InPool(collection.Placement.Pool);
+        return allowedWorkers.IsEmpty ? wholePool.Filter(eligible.Workers) : allowedWorkers;
     }
 
     // Workers that failed to start the old shard hold few shards and would be chosen first, but might fail again.

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
@@ -72,7 +73,7 @@ public static class ShardBootstrap
                 + "so data may exist: bring those workers back or delete the collection";
         }
 
-        return WouldReplacementLackReplicas(state, shard)
+        return WouldReplacementLackReplicas(state, shard) || IsPoolUnavailable(state, shard)
             ? InvariantText.Of($"shard {shard.Id} has never had a leader, and too few workers are up to place it ")
                 + "again with all its replicas: bring the absent workers back, or declare their disks lost"
             : null;
@@ -125,6 +126,14 @@ public static class ShardBootstrap
         var present = AbsentWorkerRule.FindStaying(state, rules).RemoveAll(worker => !worker.IsServing);
         var refusal = AbsentWorkerRule.FindRefusal(state, shard.Collection, rules, shard.ReplicationFactor, present);
         return refusal is not null;
+    }
+
+    // The replacement may break the collection's other rules, but never leaves its pool.
+    private static bool IsPoolUnavailable(IPlacementState state, Shard shard)
+    {
+        var pool = state.FindCollection(shard.Collection)?.Placement.Pool;
+        return state.FeatureLevel >= Level14.Pools
+            && !EligibleWorkers.Of(state).Workers.Any(worker => worker.Pool == pool);
     }
 
     private static int CountAliveInitialMembers(IPlacementState state, Shard shard)

@@ -28,6 +28,7 @@ internal sealed partial class PlacementDraft
         FirstShardId = state.FirstShardId;
         NewerBackupIds = state.NewerBackupIds;
         Pauses = state.Pauses;
+        PoolMembers = state.PoolMembers;
         Reshapes = state.Reshapes;
         ListSizes = state.ListSizes;
         History = state.History;
@@ -62,6 +63,7 @@ internal sealed partial class PlacementDraft
         Rerankers = rerankers.ToImmutable(),
         RerankerIdsByGrpcAddress = rerankerIdsByGrpcAddress.ToImmutable(),
         Pauses = Pauses,
+        PoolMembers = PoolMembers,
         Revocations = Revocations,
         History = History,
         LastingHistory = LastingHistory,

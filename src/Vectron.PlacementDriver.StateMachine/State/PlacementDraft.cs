@@ -117,6 +117,10 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public IEnumerable<Worker> AllWorkers => workers.Values;
 
+    public IEnumerable<AbsentWorker> AllAbsentWorkers => absentWorkers.Values;
+
+    public IEnumerable<Collection> AllCollections => collections.Values;
+
     public IEnumerable<string> CollectionNames => collections.Keys;
 
     /// <inheritdoc cref="HostIndex.MisreplicatedShards"/>

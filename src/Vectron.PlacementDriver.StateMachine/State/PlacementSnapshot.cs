@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Idempotency;
 using Vectron.PlacementDriver.StateMachine.Peers;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Restoring;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
@@ -111,6 +112,9 @@ public sealed record PlacementSnapshot : IPlacementState
 
     /// <summary>The kinds of scheduling that operators paused, ordered by kind.</summary>
     public ImmutableArray<SchedulingPause> Pauses { get; init; } = [];
+
+    /// <summary>The members of all pools but the default one, by Raft address in any letter case.</summary>
+    public ImmutableSortedDictionary<string, PoolMember> PoolMembers { get; init; } = PoolMember.None;
 
     /// <summary>The revoked names, in ordinal order; null for none.</summary>
     public ImmutableArray<Revocation>? Revocations { get; init; }

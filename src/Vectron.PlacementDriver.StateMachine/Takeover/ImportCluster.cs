@@ -100,7 +100,7 @@ public sealed record ImportCluster(
 
         foreach (var worker in Workers)
         {
-            draft.PutAndIndex(ToWorker(worker, draft.ClockUnixMs));
+            draft.PutAndIndex(draft.WithPool(ToWorker(worker, draft.ClockUnixMs)));
         }
 
         foreach (var reranker in Rerankers)

@@ -50,4 +50,7 @@ internal static class Level14
 
     /// <summary>A split needs room by the estimate of its disk, and in the search-only workers' list.</summary>
     public const int SplitLimits = 14;
+
+    /// <summary>Workers and collections are in pools.</summary>
+    public const int Pools = 14;
 }

@@ -77,7 +77,7 @@ internal sealed class AgingCluster
 
     private void AddShortLivedTenants()
     {
-        var options = new CollectionOptions(ShardsPerShortLivedTenant, 0, CollectionPlacement.Anywhere, false, false);
+        var options = new CollectionOptions(ShardsPerShortLivedTenant, 0, CollectionPlacement.Default, false, false);
         Apply(GetShortLivedNames().Select(name => new CreateCollection(name, 128, Distance.Cosine) { Options = options }));
         SendHeartbeats();
     }

@@ -10,7 +10,7 @@ public sealed class CheckClassTests
     [
         Checks.ProbeClock,
         Checks.Copies, Checks.CopiesDiffer, Checks.CopiesRepairing, Checks.CopiesUnproven, Checks.ShardsStarting,
-        Checks.CountsDiffer, Checks.CountsWrong, Checks.CopiesWithoutSplit,
+        Checks.CountsDiffer, Checks.CountsWrong, Checks.CopiesWithoutSplit, Checks.PoolMembers,
         Checks.ShardsOverReplicated, Checks.MovesNeedScrub, Checks.ScrubDue, Checks.ScrubOverdue, Checks.TrustReplicas,
         Checks.BasicWorkers, Checks.WorkerChanged, Checks.WorkerCrowded, Checks.WorkerDraining, Checks.WorkerDrained,
         Checks.DeletedShardFolders, Checks.SearchOnly, Checks.ShardsLarge, Checks.SplitRequested,

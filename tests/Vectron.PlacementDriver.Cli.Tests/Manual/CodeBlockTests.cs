@@ -62,6 +62,8 @@ public sealed class CodeBlockTests
         ],
         ["is run by ScheduledBackupTests, with TLS"] =
             [("backups.md", "backup list ."), ("backups.md", "freeze leave --yes")],
+        ["needs workers at its addresses; PoolsCommandTests and WaitTests run its commands"] =
+            [("pools.md", "pools add")],
         ["is run by IdleShardLoopTests"] = [("scheduling.md", "no-such-vector")],
         ["is a diagram or a pattern"] =
         [

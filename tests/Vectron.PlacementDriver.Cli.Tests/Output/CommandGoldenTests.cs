@@ -22,7 +22,7 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         "certs-create-ca", "certs-create-node", "certs-create-worker", "certs-create-gateway", "certs-create-operator",
         "certs-list", "certs-renew", "debug", "collections-show",
         "certs-create-viewer", "certs-create-scrubber", "certs-create-tenant-admin", "access-create-token",
-        "access-revocations", "access-callers", "certs-create-backup",
+        "access-revocations", "access-callers", "certs-create-backup", "pools",
     ];
 
     // The numbers in these outputs depend on elections and on the scheduler.
@@ -176,6 +176,11 @@ public sealed partial class CommandGoldenTests : IAsyncLifetime
         await CheckDryRunAsync("worker-remove", "worker", "remove", "5");
         await CheckTableAsync("worker-remove", "worker", "remove", "5");
         await CheckJsonAsync("worker-remove", "worker", "remove", "6");
+        await CheckDryRunAsync("pools-add", "pools", "add", "large", "w20.test:9191");
+        await CheckTableAndJsonAsync("pools-add", "pools", "add", "large", "w20.test:9191");
+        await CheckTableAndJsonAsync("pools", "pools");
+        await CheckDryRunAsync("pools-remove", "pools", "remove", "w20.test:9191");
+        await CheckTableAndJsonAsync("pools-remove", "pools", "remove", "w20.test:9191");
         await CheckDryRunAsync("worker-decommission", "worker", "decommission", "5", "6");
         await CheckTableAndJsonAsync("worker-decommission", "worker", "decommission", "5", "6");
         await CheckDryRunAsync("worker-disk-lost", "worker", "disk-lost", "1");

@@ -421,7 +421,7 @@ public sealed class WorkerProbeTests : IAsyncLifetime
         var searcher = await fixture.Workers.AddSearchOnlyAsync();
         await fixture.Workers.SendHeartbeatsAsync();
         fixture.Docs.Write(10);
-        await fixture.ScrubListedAsync(await fixture.GetShardsAsync());
+        await fixture.RunAsync("worker", "confirm", $"{searcher.Id}", "--yes", "--rate", "100000");
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Contain(searcher.Id);
         return searcher;
     }

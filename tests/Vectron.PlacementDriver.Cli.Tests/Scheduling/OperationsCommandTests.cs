@@ -65,7 +65,8 @@ public sealed class OperationsCommandTests(ClusterFixture cluster)
         var replicationFactor = rules.RootElement.GetProperty("replicationFactor").GetInt32();
         dryRun.Output.Should().StartWith(
             $"docs: nothing was changed; the rules would be\nreplication factor     {replicationFactor}\nrequired capabilities  none\n"
-            + "allowed zones          any\nforbidden zones        moon\nforbidden zones: none -> moon\nwarning: ");
+            + "allowed zones          any\nforbidden zones        moon\npool                   default\n"
+            + "forbidden zones: none -> moon\nwarning: ");
         unchanged.Output.Should().Be(before.Output);
         (changed.ExitCode, changed.Output.Split('\n')[0]).Should().Be((0, "docs: changed; to see the moves, run 'vectron-pd moves'"));
         repeated.Output.Should().StartWith("docs: nothing was changed: it already has these rules");

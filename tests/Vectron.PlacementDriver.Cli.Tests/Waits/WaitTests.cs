@@ -23,6 +23,8 @@ public sealed class WaitTests
     {
         ["worker drain"] = new("1", state => state.Workers[1].Shards.IsEmpty, "worker undrain 1"),
         ["worker decommission"] = new("1", state => state.FindWorker(1) is null, "worker undrain 1"),
+        ["pools add"] = new("large 1", state => state.Workers[1].Shards.IsEmpty, "pools remove 1"),
+        ["pools remove"] = new("1", state => state.Workers[1].Shards.IsEmpty, "pools add large 1 --force"),
         ["worker disk-lost"] = new(
             "1 --yes", state => IsSettled(state, [2, 3, 4]), "scheduling pause repair", "worker disk-lost 4 --yes"),
         ["worker maintenance"] = new("1 10m", state => state.Workers[1].IsInMaintenance, "worker maintenance 1 0"),
@@ -403,8 +405,13 @@ public sealed class WaitTests
             case "worker disk-lost":
                 await fixture.Workers[0].StopAsync();
                 break;
+            case "pools remove":
+                await RunAsync(fixture, "pools add large 1 2 3 4 --force");
+                await RunAsync(fixture, "placement set docs --pool large");
+                goto case "rebalance";
+            case "pools add":
             case "rebalance":
-                // Only an operator's request may use the newcomer.
+                // Only an operator's request or a rule may use the newcomer.
                 await RunAsync(fixture, "settings set newcomer_wait_ms=1h");
                 await RunAsync(fixture, "scheduling resume rebalance");
                 break;

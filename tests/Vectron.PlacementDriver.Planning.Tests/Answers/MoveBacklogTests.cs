@@ -91,7 +91,7 @@ public sealed class MoveBacklogTests(ITestOutputHelper output)
     {
         CreateCollections(1);
 
-        Start(new SetCollectionPlacement("c0", 5, CollectionPlacement.Anywhere, Forced: false));
+        Start(new SetCollectionPlacement("c0", 5, CollectionPlacement.Default, Forced: false));
 
         RepairOutlook.Should().Contain("32 moves left");
     }

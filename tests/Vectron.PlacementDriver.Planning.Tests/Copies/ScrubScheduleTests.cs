@@ -55,7 +55,7 @@ public sealed class ScrubScheduleTests
 
         Array.ForEach<ulong>([1, 2, 3], id => cluster.Apply(Scrub(id)));
         FindDue(afterMs: 10_000).Should().BeEmpty();
-        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false));
         FindDue().Should().Equal(1, 2, 3);
     }
 
@@ -126,7 +126,7 @@ public sealed class ScrubScheduleTests
     {
         cluster.UnixMs += 2 * DayMs;
         ReportIndexes(10, 10, 10);
-        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false));
         cluster.Apply(Scrub(1, differences: [new(1, 2, "a")]));
         cluster.SetReasons(2, CopyReason.Doubt, 1);
         cluster.SetReasons(3, CopyReason.Gap, 1);

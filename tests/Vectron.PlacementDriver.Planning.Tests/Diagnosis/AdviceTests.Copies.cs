@@ -39,7 +39,7 @@ public sealed partial class AdviceTests
             KeepScrubbing, [FleetKind.Today]),
         new("shards-over-replicated", "--accept-loss", WithRemovalThatMightLoseVectors, fleet => Apply(
             fleet,
-            new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = true }),
+            new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false) { AcceptsLoss = true }),
             [FleetKind.Today]),
         new("scrub-overdue", "follow its advice",
             () => Scrub(After(Written(), 2 * DayMs), differences: [new(1, 2, "a")]),
@@ -62,7 +62,7 @@ public sealed partial class AdviceTests
 
     private static Fleet LowerWithoutAScrub(Fleet fleet, int factor) => Apply(
         fleet,
-        new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: true) { AcceptsLoss = true });
+        new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: true) { AcceptsLoss = true });
 
     private Fleet Written() => Run(Distrust(Start("a a a")).CreateCollection(), 1);
 

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Freezing;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Heartbeats;
@@ -57,6 +58,9 @@ public sealed partial class AdviceTests
             fleet => Decommission(Stop(fleet, 1), 1), Extended),
         new("worker-down", "disk will be deleted, run 'vectron-pd worker decommission 1'", () => Stop(Drained(), 1),
             fleet => Decommission(fleet, 1), Extended),
+        new("pool-members", "pools remove misspelt:9191",
+            () => Apply(Running(), new SetWorkerPool("large", ["misspelt:9191"], Forced: false)),
+            fleet => Apply(fleet, new SetWorkerPool(PoolName.Default, ["misspelt:9191"], Forced: false))),
         new("worker-disk-full", "add workers", WithFullDisk, fleet => Rebalance(fleet.AddWorkers("a a a")), Extended),
         new("replicas-outside-group", "wait until the worker has opened its shards", WithWorkerThatNamesNoLeader, _ => { }),
 

@@ -11,7 +11,7 @@ public sealed class DrainAdviceTests
     public void Advice_AsksForFullSnapshots_OnlyIfTheReplicaMustBeReplaced(int factor, bool asks)
     {
         var cluster = new SingleShardFixture().Cluster;
-        cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: false));
         var draining = cluster.Worker(1) with { DrainingSinceUnixMs = cluster.UnixMs };
 
         var state = cluster.Current with { Workers = cluster.Current.Workers.SetItem(1, draining) };

@@ -96,7 +96,7 @@ public sealed class LimitTests
         cluster.Worker(4).Shards.Count.Should().BeLessThan(cluster.Worker(1).Shards.Count / 2);
         refusal.Should().Contain("Delete collections").And.NotContain("Add workers");
         cluster.Current.GetFindingsText("limits").Should().ContainAll("alone do not help", "vectron-pd rebalance");
-        var newZone = CollectionPlacement.Anywhere with { UseZones = ["new"] };
+        var newZone = CollectionPlacement.Default with { UseZones = ["new"] };
         var options = new CollectionOptions(Shards: 0, ReplicationFactor: 0, newZone, false, Forced: false);
         cluster.Apply(new CreateCollection("docs", 4, Distance.Cosine) { Options = options }).IsAccepted.Should().BeTrue();
     }

@@ -64,7 +64,7 @@ public sealed class GoalTests
     [Fact]
     public void OneShardThatMayGoOn_KeepsTheGoalPending()
     {
-        Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: true));
+        Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: true));
         Expect(CheckRules(5), GoalVerdict.NeedsOperator, "No eligible worker", 15_000);
 
         fleet.Cluster.SetShard(fleet.Shards.Last() with { Bootstrapped = false });
@@ -78,12 +78,12 @@ public sealed class GoalTests
         var cluster = TestCluster.WithWorkers(3, new ClusterSettings { ShardsPerCollection = 150 });
         cluster.CreateCollection("docs");
         cluster.ReportLeaders();
-        cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: true));
+        cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: true));
         cluster.SetShard(cluster.Current.Shards.Values.Last() with { Bootstrapped = false });
 
         var verdicts = Enumerable.Range(0, 3)
             .Select(seconds => cluster.Current with { ClockUnixMs = cluster.Current.ClockUnixMs + (seconds * 1000) })
-            .Select(state => RulesGoal.Check(state, "docs", 5, CollectionPlacement.Anywhere, [], default).Verdict);
+            .Select(state => RulesGoal.Check(state, "docs", 5, CollectionPlacement.Default, [], default).Verdict);
 
         verdicts.Should().BeEquivalentTo([GoalVerdict.Pending, GoalVerdict.NeedsOperator, GoalVerdict.NeedsOperator]);
     }
@@ -92,7 +92,7 @@ public sealed class GoalTests
     public void Replacement_IsReached_OnceTheShardsAreAsLargeAsBefore_EvenIfShortOfTheirFactor()
     {
         Apply(new PauseScheduling(SchedulingKind.Repair, ""));
-        Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: true));
+        Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: true));
         var check = Retire(1);
         Apply(new ResumeScheduling(SchedulingKind.Repair));
 
@@ -145,7 +145,7 @@ public sealed class GoalTests
         CheckRules(3).Verdict.Should().Be(GoalVerdict.Reached);
         Expect(CheckRules(5, OnlyZoneA), GoalVerdict.Withdrawn, "somebody else has changed the rules");
 
-        Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Anywhere, Forced: false));
+        Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Default, Forced: false));
         Expect(CheckRules(3, OnlyZoneA), GoalVerdict.Withdrawn, "somebody else has changed the rules");
 
         fleet.Cluster.DeleteCollection("docs");
@@ -317,7 +317,7 @@ public sealed class GoalTests
     }
 
     private GoalStatus CheckRules(int factor, CollectionPlacement? rules = null) => last = RulesGoal.Check(
-        State, "docs", factor, rules ?? CollectionPlacement.Anywhere, last.FollowedMoves, CancellationToken.None);
+        State, "docs", factor, rules ?? CollectionPlacement.Default, last.FollowedMoves, CancellationToken.None);
 
     private GoalStatus CheckPlan(FollowedMove[] moves) => last = PlanGoal.Check(State, moves, CancellationToken.None);
 

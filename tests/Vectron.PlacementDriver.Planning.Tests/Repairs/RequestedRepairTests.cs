@@ -98,7 +98,7 @@ public sealed class RequestedRepairTests
     public void FactorOfTwo_IsRefused()
     {
         scenario.Mark(Damaged);
-        Cluster.Apply(new SetCollectionPlacement("docs", 2, CollectionPlacement.Anywhere, Forced: true));
+        Cluster.Apply(new SetCollectionPlacement("docs", 2, CollectionPlacement.Default, Forced: true));
 
         scenario.Request(Damaged).Message.Should().Contain("too few replicas to remove one first");
     }

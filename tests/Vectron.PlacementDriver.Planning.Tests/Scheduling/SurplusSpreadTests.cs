@@ -33,7 +33,7 @@ public sealed class SurplusSpreadTests
         }
 
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.LeaderId == leaderId);
-        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false));
 
         var result = PlacementForecast.Predict(cluster.Current, scope: null, CancellationToken.None);
 

@@ -34,7 +34,7 @@ public sealed class ChangeWarningsTests
         var fleet = new Fleet("a a a").CreateCollection();
         fleet.Cluster.Apply(new PauseScheduling(paused, "")).IsAccepted.Should().BeTrue();
 
-        fleet.ApplyAndGetWarnings(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false))
+        fleet.ApplyAndGetWarnings(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false))
             .Any(warning => warning.Contains("has paused", StringComparison.Ordinal)).Should().Be(warns);
     }
 
@@ -115,7 +115,7 @@ public sealed class ChangeWarningsTests
 
     [Fact]
     public void HigherReplicationFactor_ThatStillSurvivesAZoneFailure_HasNoWarning() => new Fleet("a b c a b c").CreateCollection()
-        .ApplyAndGetWarnings(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false)).Should().BeEmpty();
+        .ApplyAndGetWarnings(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: false)).Should().BeEmpty();
 
     [Theory]
     [InlineData(FleetKind.Today, FleetKind.Today)]
@@ -168,5 +168,5 @@ public sealed class ChangeWarningsTests
     }
 
     private static string[] SetFactor(Fleet fleet, int factor) => fleet.ApplyAndGetWarnings(
-        new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: false));
+        new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: false));
 }

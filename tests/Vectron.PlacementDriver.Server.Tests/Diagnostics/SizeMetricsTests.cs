@@ -36,6 +36,18 @@ public sealed class SizeMetricsTests : ServiceFixture
     }
 
     [Fact]
+    public async Task Pool_HasTheCountsOfItsReplicas_AlsoWithoutATotal()
+    {
+        await AddWorkersAsync(1);
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+
+        await ReportAsync(_ => 500);
+
+        (await ScrapeUntilAsync("pool=\"default\"} 8000")).Should().ContainMatch("vectron_pd_vectors{*} 8000")
+            .And.ContainMatch("vectron_pd_pool_size_bytes{*pool=\"default\"} 128000");
+    }
+
+    [Fact]
     public async Task CollectionWithoutAMajority_HasASeriesForTheAlert_UntilItRecovers()
     {
         await AddWorkersAsync(1);

@@ -76,6 +76,9 @@ public sealed class CollectionStatusCacheTests
     [Fact]
     public void GetStatus_AfterSteadyHeartbeatsAndChangesOfOtherCollections_IsStillCached()
     {
+        // The search-only worker enters the routes once it has had time to connect.
+        time.Advance(TimeSpan.FromSeconds(10));
+        SendHeartbeats();
         var cached = GetStatus();
 
         time.Advance(TimeSpan.FromSeconds(10));

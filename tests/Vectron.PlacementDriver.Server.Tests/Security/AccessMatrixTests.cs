@@ -64,6 +64,8 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
         [AdminPrefix + "WorkerService/DeclareDiskLost"] = "o",
         [AdminPrefix + "WorkerService/DeclareDiskSound"] = "o",
         [AdminPrefix + "WorkerService/DecommissionWorkers"] = "o",
+        [AdminPrefix + "PoolService/ListPools"] = "vsbto",
+        [AdminPrefix + "PoolService/SetWorkerPool"] = "o",
         [AdminPrefix + "WorkerService/DescribeWorkers"] = "vsbto",
         [AdminPrefix + "WorkerService/DescribeCopies"] = "vsbto",
         [AdminPrefix + "WorkerService/MarkCopies"] = "so",
@@ -182,6 +184,27 @@ public sealed class AccessMatrixTests(SecureServer server) : IClassFixture<Secur
                 response.StatusCode.Should().Be(refusal, caller);
             }
         }
+    }
+
+    [Theory]
+    [InlineData("tenant-admin", "large", true)]
+    [InlineData("tenant-admin", "default", false)]
+    [InlineData("operator", "large", false)]
+    public async Task ChoiceOfAPool_NeedsAnOperator(string caller, string pool, bool isDenied)
+    {
+        var client = new Admin.CollectionService.CollectionServiceClient(server.GetChannel(caller, server.Server.Grpc));
+        var rules = new Admin.PlacementRules { ReplicationFactor = 3, Pool = pool };
+
+        Exception?[] failures =
+        [
+            await Record.ExceptionAsync(() => client
+                .CreateCustomCollectionAsync(new() { Name = "pooled", Dimension = 4, Rules = rules }).ResponseAsync),
+            await Record.ExceptionAsync(() => client
+                .SetPlacementAsync(new() { Collection = "pooled", Rules = rules }).ResponseAsync),
+        ];
+
+        failures.Select(failure => failure is RpcException { StatusCode: StatusCode.PermissionDenied })
+            .Should().Equal(isDenied, isDenied);
     }
 
     [Fact]

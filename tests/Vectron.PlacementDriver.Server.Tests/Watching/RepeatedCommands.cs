@@ -11,6 +11,7 @@ using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Peers;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Restoring;
@@ -57,6 +58,7 @@ internal static class RepeatedCommands
         new(HangReplicas, typeof(MarkHungReplicas)),
         new(DropWorkers, typeof(RemoveWorker), typeof(DeclareDiskLost), typeof(ForgetWorkers)),
         new(DecommissionWorker, typeof(DecommissionWorkers), typeof(RetireDrainedWorkers)),
+        new(ChangePool, typeof(SetWorkerPool)),
         new(ServiceWorker, typeof(DrainWorker), typeof(UndrainWorker), typeof(SetWorkerMaintenance)),
         new(Scrub, typeof(MarkCopies), typeof(RequestRepairs), typeof(ConfirmCopies), typeof(RecordScrub)),
         new(ReplaceReranker, typeof(RegisterReranker), typeof(RecordRerankerHeartbeat), typeof(MarkRerankersSilent)),
@@ -180,6 +182,12 @@ internal static class RepeatedCommands
         var silent = cluster.Silence(cluster.AddWorker(3));
         cluster.Apply(new MarkWorkersDown([silent]));
         cluster.Apply(new ForgetWorkers([silent]));
+    }
+
+    private static void ChangePool(RepeatingCluster cluster)
+    {
+        cluster.Apply(new SetWorkerPool("large", ["1", "later.test:9191"], Forced: true));
+        cluster.Apply(new SetWorkerPool(PoolName.Default, ["1", "later.test:9191"], Forced: true));
     }
 
     private static void DecommissionWorker(RepeatingCluster cluster)
@@ -306,7 +314,7 @@ internal static class RepeatedCommands
     private static void ReplaceTenant(RepeatingCluster cluster)
     {
         var options =
-            new CollectionOptions(Shards: 16, ReplicationFactor: 3, CollectionPlacement.Anywhere, false, false);
+            new CollectionOptions(Shards: 16, ReplicationFactor: 3, CollectionPlacement.Default, false, false);
         cluster.Apply(new CreateCollection(cluster.Text()[^100..], 4, Distance.Cosine) { Options = options });
         cluster.BeatAll();
         cluster.Apply(new DeleteCollection(cluster.Text()[^100..]));
@@ -326,7 +334,7 @@ internal static class RepeatedCommands
         var workerId = cluster.AddWorker();
         cluster.Apply(new RecordHeartbeat(workerId, WorkerLoad.None, [], [], [], []));
         var options =
-            new CollectionOptions(Shards: 4, ReplicationFactor: 1, CollectionPlacement.Anywhere, false, false);
+            new CollectionOptions(Shards: 4, ReplicationFactor: 1, CollectionPlacement.Default, false, false);
         cluster.Apply(new CreateCollection("docs", 4, Distance.Cosine) { Options = options });
         cluster.Apply(new ReplaceUnledShards([.. cluster.State.NeverLedShards]));
         cluster.Apply(new MarkWorkersDown([cluster.Silence(workerId)]));

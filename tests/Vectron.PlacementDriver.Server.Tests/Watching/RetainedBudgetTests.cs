@@ -40,7 +40,7 @@ public sealed class RetainedBudgetTests(ITestOutputHelper output)
     private static readonly string[] LeftOut =
     [
         "History", "SettingsHistory", "Idempotency", "IncomingBackup", "AbsentWorkers", "WorkerIdsByRaftAddress",
-        "Rerankers", "RerankerIdsByGrpcAddress", "Revocations", "LastingHistory", "OpenOutages",
+        "Rerankers", "RerankerIdsByGrpcAddress", "Revocations", "LastingHistory", "OpenOutages", "PoolMembers",
     ];
 
     public static TheoryData<string> Rounds => [.. RepeatedCommands.ByName.Keys];

@@ -58,4 +58,7 @@ internal enum Excuse
 
     /// <summary>A job can end only with a real loss, and <c>doctor</c> has advice.</summary>
     MissingConsent,
+
+    /// <summary>An operator confirmed a search-only copy. No scrub shows a missed write once it is deleted.</summary>
+    MissedWriteWasDeleted,
 }

@@ -12,4 +12,5 @@ internal enum Job
     FullDisk,
     DamagedCopy,
     Restore,
+    OwnPool,
 }

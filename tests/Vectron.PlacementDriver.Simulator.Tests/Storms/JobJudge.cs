@@ -129,6 +129,7 @@ internal sealed class JobJudge(StormRun run, Storm storm, FaultPlayer faults)
 
     private static bool NamesAWayOut(string advice) =>
         advice.Contains("newer backup", StringComparison.Ordinal)
+        || advice.EndsWith("then run 'vectron-pd freeze leave'", StringComparison.Ordinal)
         || advice.Contains("disasters.md#all-workers-are-down", StringComparison.Ordinal);
 
     // A finding without shards and workers is about the whole cluster, or about a collection.

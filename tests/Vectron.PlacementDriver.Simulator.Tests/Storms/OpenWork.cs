@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.Simulator.Workers;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 
@@ -62,15 +63,19 @@ internal sealed class OpenWork
 
         var members = shard.Replicas.Select(storm.FindProcess).OfType<WorkerProcess>().ToArray();
         var isSplitting = storm.State.Collections[shard.Collection].Split is not null;
-        var incapable = members.Union(Usable).Where(process => !CanCopy(process.Worker.Profile, isSplitting)).ToArray();
+        var incapable = members.Union(GetUsable(shard))
+            .Where(process => !CanCopy(process.Worker.Profile, isSplitting))
+            .ToArray();
         var hasCapableSpare = Usable.Except(incapable).Any(process => CanJoin(process, shard));
         if (incapable.Length > 0 && (isSplitting || !hasCapableSpare || incapable.Any(members.Contains)))
         {
             return Excuse.MissingCapability;
         }
 
-        var hasTooFewWorkers = Usable.Count(process => !process.Worker.IsIsolated) < shard.ReplicationFactor;
-        if (hasTooFewWorkers || (members.Any(IsIsolatedAndAloneInItsZone) && !CanDoWithoutOneWorker()))
+        var hasTooFewWorkers = GetUsable(shard).Count(process => !process.Worker.IsIsolated) < shard.ReplicationFactor;
+        var isHeldByClosedPort = members.Any(each => IsIsolatedAndAloneInItsZone(each, shard))
+            && !CanDoWithoutOneWorker(shard);
+        if (hasTooFewWorkers || isHeldByClosedPort)
         {
             return Excuse.MissingWorker;
         }
@@ -146,7 +151,9 @@ internal sealed class OpenWork
             _ when shard.Replicas.Any(id => state.Workers[id].IsDraining) => "a drain does not go on",
             _ when shard.Replicas.Length < shard.ReplicationFactor => "a shard stays short of replicas",
             _ when shard.Replicas.Length > shard.ReplicationFactor => "a shard keeps a surplus replica",
-            _ when state.Collections[shard.Collection].Split is not null => "a requested split does not begin",
+            _ when shard.Replicas.Any(id => !IsInPool(storm.FindProcess(id)!, shard)) =>
+                "a replica stays outside its pool",
+            _ when SplitRequest.Find(state, shard.Id) is not null => "a requested split does not begin",
             _ when HasWorseSpread(shard) => "a shard ends in fewer zones than it began",
             _ when CouldRelieveDisk(shard) => "a full disk is not relieved",
             _ => null,
@@ -154,10 +161,11 @@ internal sealed class OpenWork
     }
 
     // No move by hand may make the spread worse, and no drain may leave a shard too few workers.
-    private bool IsIsolatedAndAloneInItsZone(WorkerProcess process) => process.Worker.IsIsolated
-        && !Usable.Any(other => other != process && other.Worker.Profile.Zone == process.Worker.Profile.Zone);
+    private bool IsIsolatedAndAloneInItsZone(WorkerProcess process, Shard shard) => process.Worker.IsIsolated
+        && !GetUsable(shard).Any(other => other != process && other.Worker.Profile.Zone == process.Worker.Profile.Zone);
 
-    private bool CanDoWithoutOneWorker() => Usable.Count() > storm.ActiveShards.Max(shard => shard.ReplicationFactor);
+    private bool CanDoWithoutOneWorker(Shard shard) =>
+        GetUsable(shard).Count() > storm.ActiveShards.Max(each => each.ReplicationFactor);
 
     private bool IsUnknownOrRestarted(WorkerProcess process, long frozenUnixMs) =>
         process is { IsUp: true, Worker.Disk.Directories.Count: > 0 }
@@ -209,8 +217,13 @@ internal sealed class OpenWork
     // A target must keep a wide margin, because the driver can only estimate a copy's size.
     private bool CanJoin(WorkerProcess process, Shard shard) =>
         !shard.Replicas.Contains(process.Id)
+        && IsInPool(process, shard)
         && (CanReturn(process, shard) || !shard.FormerHosts.Any(host => host.WasMember && host.WorkerId == process.Id))
         && GetDiskPercent(process, added: 2 * storm.Groups.GetWriteCount(shard.Id)) < FullDiskPercent;
+
+    private bool IsInPool(WorkerProcess process, Shard shard) => PoolJudge.IsInPool(storm.State, process, shard);
+
+    private IEnumerable<WorkerProcess> GetUsable(Shard shard) => Usable.Where(process => IsInPool(process, shard));
 
     private bool CanReturn(WorkerProcess process, Shard shard) => process.Worker.Profile.Rejoins
         && shard.Replicas.All(id => storm.FindProcess(id) is not { Worker.Profile.Rejoins: false });

@@ -103,12 +103,22 @@ internal sealed class RouteJudge(StormRun storm)
         }
     }
 
+    private bool WasConfirmedBesideDeletes(WorkerProcess process) => storm.Run.Cluster.Gateway.DeletePercent > 0
+        && storm.State.FindWorker(process.Id) is { ConfirmedRevision: { } confirmed } worker
+        && confirmed >= (worker.EventRevision ?? 0);
+
     private string? FindShortage(Shard shard, WorkerProcess process)
     {
         var isRouted = routedAt.GetValueOrDefault((shard.Id, process.Id), TimeSpan.MinValue) == storm.Now;
         if (process.Worker.Profile.IsSearchOnly)
         {
             var isShort = isRouted && !process.IsCutOff && !process.Worker.HasCompleteCopyOf(shard.Id);
+            if (isShort && WasConfirmedBesideDeletes(process))
+            {
+                storm.Allow(Excuse.MissedWriteWasDeleted);
+                return null;
+            }
+
             var origin = storm.Groups.GetWriteCount(shard.Id) > storm.Groups.GetDirectWriteCount(shard.Id)
                 ? "what a split has copied"
                 : "earlier writes";

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.Simulator.Scenarios;
+using Vectron.PlacementDriver.StateMachine.Pools;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
 
@@ -40,6 +41,7 @@ internal sealed partial class StormGenerator
             .. StartSpares(at + Seconds(0, 60), count: 1),
         ],
         Job.DamagedCopy => Damage(at),
+        Job.OwnPool => GiveOwnPool(at),
         _ => Restore(at),
     };
 
@@ -96,6 +98,33 @@ internal sealed partial class StormGenerator
             new() { At = at, Do = StepKind.LoseWrites, Workers = workers, Value = cluster.Vectors / Pick(3, 20) },
             .. StartSpares(at + Seconds(0, 90), count: random.Next(2)),
         ];
+    }
+
+    // The pool gets the new workers before their start, or else the first ones, which must then shed the other tenants.
+    private ScenarioStep[] GiveOwnPool(TimeSpan at)
+    {
+        if (StartSpares(at + TimeSpan.FromSeconds(5), count: Pick(3, 4)) is not [var start])
+        {
+            return [];
+        }
+
+        var add = new ScenarioStep { At = at, Do = StepKind.AddToPool, Workers = start.Workers, Pool = "own" };
+        add = OneIn(3) ? add with { At = start.At + StartTime, Workers = "1-3" } : add;
+        var move = new ScenarioStep
+        {
+            At = add.At + StartTime + Seconds(5, 30),
+            Do = StepKind.SetPool,
+            Collection = FirstCollection,
+            Pool = add.Pool,
+        };
+        var firstMember = add.Workers.Split('-')[0];
+        var later = move.At + Seconds(10, 200);
+        return random.Next(4) switch
+        {
+            0 => [add, start, move, move with { At = later, Pool = PoolName.Default }],
+            1 => [add, start, move, add with { At = later, Workers = firstMember, Pool = PoolName.Default }],
+            _ => [add, start, move],
+        };
     }
 
     private ScenarioStep[] Restore(TimeSpan at)

@@ -123,6 +123,7 @@ internal sealed partial class StormRun
         var faults = new FaultPlayer(this, storm.Faults);
         faults.Start();
         new LossJudge(this).Start();
+        new PoolJudge(this).Start();
         Run.Applied += NoteRestore;
         Schedule(LoadTime, () => Run.Cluster.Gateway.AreWritesPaused = true);
         Look(
@@ -196,9 +197,9 @@ internal sealed partial class StormRun
             return;
         }
 
-        // To the driver, a follower whose heartbeats are lost looks dead.
-        if (Processes.Any(each => State.FindWorker(each.Id) is { IsDown: true }
-            && text.Contains($"lost its replica on worker {each.Id} ", StringComparison.Ordinal)))
+        // To the driver, a follower whose heartbeats are lost looks dead. An order stands if its worker then returns.
+        if (Processes.Any(each => text.Contains($"lost its replica on worker {each.Id} ", StringComparison.Ordinal)
+            && (State.FindWorker(each.Id) is { IsDown: true } || WasRolledBackFrom(each.Id, text))))
         {
             Allow(Excuse.ReplacedAfterTimeout);
             return;
@@ -230,6 +231,10 @@ internal sealed partial class StormRun
         var cause = Particulars().Replace(text.Split(". ")[0], "N");
         Fail(Promise.ScenarioChecksHold, cause.StartsWith("N ", StringComparison.Ordinal) ? cause[2..] : cause, text);
     }
+
+    private bool WasRolledBackFrom(ulong workerId, string breach) => State.History.Entries.Any(entry =>
+        breach.Contains($"shard {entry.ShardId} ", StringComparison.Ordinal)
+        && entry.Text.ToString().EndsWith($"rolled back: worker {workerId} died", StringComparison.Ordinal));
 
     private IEnumerable<string> Diagnose(ScenarioReport report)
     {

@@ -8,6 +8,7 @@ using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
@@ -310,6 +311,12 @@ internal sealed partial class SimulatedOperator
         var spare = Cluster.Processes.LastOrDefault(process => process is { Id: 0, IsUp: false });
         if (isAdvised && isNeeded && spare is not null && run.AreStepsOver)
         {
+            if (findings.Select(finding => AddToPool().Match(finding.Advice)).FirstOrDefault(match => match.Success)
+                is { Groups: [_, var pool] })
+            {
+                Apply(new SetWorkerPool(pool.Value, [spare.Worker.Profile.RaftAddress], Forced: false), "pools add");
+            }
+
             Start(spare);
         }
     }
@@ -366,4 +373,7 @@ internal sealed partial class SimulatedOperator
 
     [GeneratedRegex("add (a worker|workers)|start (one |a )?(more )?workers?")]
     private static partial Regex AddWorker();
+
+    [GeneratedRegex(@"pools add (\S+) WORKER")]
+    private static partial Regex AddToPool();
 }

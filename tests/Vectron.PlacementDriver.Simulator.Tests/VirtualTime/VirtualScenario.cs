@@ -180,7 +180,7 @@ internal sealed class VirtualScenario : IDriver, IDisposable
     public void SetReplicationFactor(string collection, int replicationFactor, bool acceptsLoss)
     {
         var change = new SetCollectionPlacement(
-            collection, replicationFactor, CollectionPlacement.Anywhere, Forced: false);
+            collection, replicationFactor, CollectionPlacement.Default, Forced: false);
         driver.Apply(acceptsLoss ? change with { AcceptsLoss = true } : change);
         ScrubUntilRemoved(collection, replicationFactor);
     }

@@ -134,7 +134,7 @@ public sealed class AbsentWorkerTests
     [InlineData(WorkerCapability.FullSnapshots)]
     public void Create_Forced_IsAccepted(string capability)
     {
-        var options = new CollectionOptions(1, 3, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: true);
+        var options = new CollectionOptions(1, 3, CollectionPlacement.Default, DeleteProtected: false, Forced: true);
 
         CreateCluster("uxx", capability: capability)
             .Apply(new CreateCollection("docs", 4, Distance.Cosine) { Options = options })

@@ -63,7 +63,7 @@ public sealed class DotCollectionTests
     [Fact]
     public void Create_Forced_IsStillRefused()
     {
-        var options = new CollectionOptions(1, 3, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: true);
+        var options = new CollectionOptions(1, 3, CollectionPlacement.Default, DeleteProtected: false, Forced: true);
 
         CreateCluster("www").Apply(Creation with { Options = options }).IsAccepted.Should().BeFalse();
     }
@@ -76,7 +76,7 @@ public sealed class DotCollectionTests
 
         cluster.Apply(new RaiseFeatureLevel(Level12.AnnouncedDot)).IsAccepted.Should().BeTrue();
 
-        cluster.Current.Collections["docs"].Placement.Should().Be(CollectionPlacement.Anywhere);
+        cluster.Current.Collections["docs"].Placement.Should().Be(CollectionPlacement.Default);
         cluster.Apply(Creation).Reason.Should().Be(RejectionReason.AlreadyExists);
     }
 

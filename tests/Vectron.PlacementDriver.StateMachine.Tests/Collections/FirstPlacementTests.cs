@@ -75,7 +75,7 @@ public sealed class FirstPlacementTests
         int factor, string newWorkers, int expectedReplicas)
     {
         var fleet = new Fleet("a").CreateCollection();
-        fleet.Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: true)).IsAccepted.Should().BeTrue();
+        fleet.Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: true)).IsAccepted.Should().BeTrue();
 
         fleet.AddWorkers(newWorkers).RunMinutes(30);
 
@@ -88,7 +88,7 @@ public sealed class FirstPlacementTests
         var fleet = new Fleet("a").CreateCollection().AddWorkers("a");
 
         fleet.ExplainShard(1).Should().Contain("only if a third can follow").And.Contain("Start one more worker");
-        fleet.Cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false));
+        fleet.Cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false));
         fleet.Cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
         MovePlanner.Plan(fleet.State).Should().NotBeEmpty().And.OnlyContain(move => move.Kind == MoveKind.Drain && move.TargetId == 2);
     }

@@ -43,7 +43,7 @@ public sealed class NamedRulesTests
         cluster.Apply(Changes[1]);
         cluster.Apply(Changes[3]);
 
-        cluster.Apply(Changes[3] with { Placement = CollectionPlacement.Anywhere });
+        cluster.Apply(Changes[3] with { Placement = CollectionPlacement.Default });
 
         cluster.Current.Collections["docs"].Placement.Should().Be(new CollectionPlacement(["gpu"], [], []));
     }

@@ -75,7 +75,7 @@ public sealed class DeadCopyTests
     public void SurplusReplica_StaysIfOnlyADeadCopyAlsoHasItsVectors()
     {
         var scrubbed = new SingleShardFixture();
-        scrubbed.Cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: true));
+        scrubbed.Cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: true));
         scrubbed.Scrub(differences: [new CopyDifference(2, 1, "a"), new CopyDifference(2, 3, "a")]);
         SurplusRule.FindObstacle(scrubbed.State.GetReplica(scrubbed.Shard, 1)).Should().BeNull();
 

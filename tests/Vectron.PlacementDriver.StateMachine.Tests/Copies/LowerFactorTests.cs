@@ -217,7 +217,7 @@ public sealed class LowerFactorTests
     [Fact]
     public void AcceptLoss_NeedsLevel5()
     {
-        var command = new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false);
+        var command = new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false);
 
         command.GetRequiredFeatureLevel().Should().Be(FeatureLevels.First);
         (command with { AcceptsLoss = true }).GetRequiredFeatureLevel().Should().Be(Level5.CopyReasons);
@@ -330,7 +330,7 @@ public sealed class LowerFactorTests
     }
 
     private void SetFactor(int factor, bool? acceptsLoss = null) =>
-        Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = acceptsLoss }).IsAccepted.Should().BeTrue();
+        Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: false) { AcceptsLoss = acceptsLoss }).IsAccepted.Should().BeTrue();
 
     // No member ever reports a lag, so any of them may have missed these writes.
     private void WriteUnseen(ulong count) => fixture.ReportAppliedIndex(index += count, 1, 2, 3);

@@ -68,7 +68,7 @@ public sealed class SurplusOfMovesTests
         scenario.Start(from: 3, to: 1).Message.Should().BeEmpty();
         scenario.RunUntil(MovePhase.CatchingUp);
 
-        Cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false));
+        Cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false));
 
         RunAndCountReplicas().Should().Be(3);
         ScrubNeeds.GetSurplusCheck(Cluster.Current, Shard).Should().Be(SurplusCheck.Due);

@@ -86,7 +86,7 @@ public sealed class IncompleteSnapshotSenderTests
             MoveScenario.SendHeartbeat(cluster, id, epoch: 1, index: 150);
         }
 
-        cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: false));
         cluster.Apply(new StartMoves([new MoveStart(1, MoveKind.FillUp, 0, 4, 1, CodedMessage.FromText("why"))])).Should().Be(CommandOutcome.Accepted(1));
         foreach (var id in (ulong[])[1, 3, 4, 2])
         {

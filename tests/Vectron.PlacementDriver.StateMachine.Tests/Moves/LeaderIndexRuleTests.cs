@@ -127,7 +127,7 @@ public sealed class LeaderIndexRuleTests
     {
         var fixture = new IdleShardFixture();
         fixture.RestartAll(index: 0);
-        fixture.Cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false));
+        fixture.Cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: false));
 
         fixture.Run(minutes: 2, index: 0);
         fixture.Shard.Hosts.Should().Equal(1, 2, 3);

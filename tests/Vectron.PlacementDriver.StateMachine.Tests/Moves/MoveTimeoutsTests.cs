@@ -145,10 +145,10 @@ public sealed class MoveTimeoutsTests
         var cluster = TestCluster.WithWorkers(5, new ClusterSettings { ShardsPerCollection = 1, ReplicationFactor = 5 });
         cluster.CreateCollection("docs");
         SendHeartbeatFromEachReplica();
-        cluster.Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Default, Forced: false));
         cluster.Apply(new StartMoves(MovePlanner.Plan(cluster.Current))).Should().Be(CommandOutcome.Accepted(1));
         cluster.Shard(1).Move!.Kind.Should().Be(MoveKind.Trim);
-        cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: false));
         SendHeartbeatFromEachReplica();
 
         ExpectActionAfter(cluster, 0, MoveAction.GiveUp);

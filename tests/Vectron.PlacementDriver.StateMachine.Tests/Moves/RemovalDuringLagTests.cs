@@ -55,7 +55,7 @@ public sealed class RemovalDuringLagTests
         fixture.Cluster.Apply(new UpdateSettings([new SettingValue("route_grace_ms", 2_000)]));
 
         // No scrub can read a replica that is behind.
-        var change = new SetCollectionPlacement("docs", 2, CollectionPlacement.Anywhere, Forced: true);
+        var change = new SetCollectionPlacement("docs", 2, CollectionPlacement.Default, Forced: true);
         fixture.Cluster.Apply(change with { AcceptsLoss = true });
         return fixture;
     }

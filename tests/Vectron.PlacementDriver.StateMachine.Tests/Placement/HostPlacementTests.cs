@@ -164,7 +164,7 @@ public sealed class HostPlacementTests
         var fleet = Create(new Fleet("a@x a@x a@y a@y a@z"), shards: 4, factor: 5);
         fleet.Cluster.Apply(new PauseScheduling(SchedulingKind.Rebalance, ""));
 
-        fleet.Cluster.Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Anywhere, Forced: false));
+        fleet.Cluster.Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Default, Forced: false));
         fleet.RunMinutes(20);
 
         fleet.Shards.Select(shard => CountByHost(fleet, shard)).Should().AllBe("1 1 1");
@@ -187,7 +187,7 @@ public sealed class HostPlacementTests
 
     private static CreateCollection CreateCommand(int shards, int factor) => new("docs", 4, Distance.Cosine)
     {
-        Options = new(shards, factor, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: false),
+        Options = new(shards, factor, CollectionPlacement.Default, DeleteProtected: false, Forced: false),
     };
 
     private static Fleet Create(Fleet fleet, int shards, int factor = 3)

@@ -30,7 +30,7 @@ public sealed class ImpairedFallbackTests
         var fleet = new Fleet("a a a").CreateCollection();
         Hang(fleet, 1, 2);
 
-        var options = new CollectionOptions(0, 3, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: false);
+        var options = new CollectionOptions(0, 3, CollectionPlacement.Default, DeleteProtected: false, Forced: false);
         var command = new CreateCollection("new", 4, Distance.Cosine) { Options = options };
 
         fleet.Cluster.Apply(command).IsAccepted.Should().BeTrue();

@@ -28,7 +28,7 @@ public sealed class LastCopyTests
         cluster.CreateCollection("docs");
         cluster.UnixMs += cluster.Current.Settings.CatchUpIdleMs;
         SendHeartbeats(1, 3, 2);
-        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false));
         var result = new ScrubResult(cluster.Current.Revision, AppliedIndex: 150, [], []);
         cluster.Apply(new RecordScrub([new ScrubbedShard(1, 1, [1, 2, 3], [], result)]));
     }

@@ -81,7 +81,7 @@ public sealed class ManyRulesTests
         var pools = new TargetPools(context);
         var restricted = context.GetMatchingWorkers(new CollectionPlacement([], ["b"], []));
         var inRestrictedPool = pools.Get(restricted).Find(1)!;
-        var inFullPool = pools.Get(context.GetMatchingWorkers(CollectionPlacement.Anywhere)).Find(1)!;
+        var inFullPool = pools.Get(context.GetMatchingWorkers(CollectionPlacement.Default)).Find(1)!;
 
         foreach (var shard in cluster.Current.Shards.Values.Take(moveCount))
         {
@@ -98,7 +98,7 @@ public sealed class ManyRulesTests
     [InlineData(7, true)]
     public void CollectionSpread_OfFewShards_NeedsNoSharesToTellWhetherAWorkerHasSeveral(int shardCount, bool isShared)
     {
-        CreateCollection(CollectionPlacement.Anywhere);
+        CreateCollection(CollectionPlacement.Default);
         var shards = cluster.Current.Shards.Values.Take(shardCount);
 
         var spread = new CollectionSpread(() => throw new InvalidOperationException(), shards, shardCount);

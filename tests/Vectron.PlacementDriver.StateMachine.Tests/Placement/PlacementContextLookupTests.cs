@@ -17,7 +17,7 @@ public sealed class PlacementContextLookupTests
 
         var workers = new PlacementContext(cluster.Current).GetMatchingWorkers(cluster.Shard(1));
 
-        workers.Rules.Should().Be(CollectionPlacement.Anywhere);
+        workers.Rules.Should().Be(CollectionPlacement.Default);
     }
 
     [Theory]

@@ -57,7 +57,7 @@ public sealed class WideCollectionTests
     private static void Create(TestCluster cluster, string name, int shardCount, int factor)
     {
         var options = new CollectionOptions(
-            shardCount, factor, CollectionPlacement.Anywhere, DeleteProtected: false, Forced: false);
+            shardCount, factor, CollectionPlacement.Default, DeleteProtected: false, Forced: false);
         cluster.Apply(new CreateCollection(name, 4, Distance.Cosine) { Options = options })
             .IsAccepted.Should().BeTrue();
     }

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Peers;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Repairs;
 using Vectron.PlacementDriver.StateMachine.Rerankers;
 using Vectron.PlacementDriver.StateMachine.Restoring;
@@ -76,6 +77,12 @@ internal static class SampleCommands
         ["DeclareDiskLost"] = new DeclareDiskLost(3),
         ["DeclareDiskLostByForce"] = new DeclareDiskLost(3) { Force = true },
         ["DecommissionWorkers"] = new DecommissionWorkers([3, 4]),
+        ["SetWorkerPool"] = new SetWorkerPool("large", ["3", "w9:9191"], Forced: false),
+        ["SetCollectionPool"] = new SetCollectionPlacement(
+            "docs", 3, CollectionPlacement.Default with { Pool = "large" }, Forced: false)
+        {
+            ForcesPool = true,
+        },
         ["SplitCollection"] = new SplitCollection("docs", 16, SkipsBackup: true),
         ["CancelSplit"] = new CancelSplit("docs"),
         ["RecordReshapeBackup"] = new RecordReshapeBackup(NextShardId: 19),

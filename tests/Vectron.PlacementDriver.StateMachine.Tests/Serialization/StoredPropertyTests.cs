@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.Testing;
@@ -79,6 +80,7 @@ public sealed class StoredPropertyTests
             LastingHistory = HistoryLedger.Of([outageEntry]),
             OpenOutages = state.OpenOutages.Add("docs", outage),
             NewerBackupIds = new(8, 9),
+            PoolMembers = PoolMember.None.Add("w9:9191", new("w9:9191", "large")),
             Revocations = [new("operator/tom", 10, 11) { BlockedUnixMs = 11, AdmittedUnixMs = 12, BackupFile = "b" }],
             FirstDay = new(6) { RunningWorkerId = 7, UsedDiskAddress = "w8:9191" },
         };

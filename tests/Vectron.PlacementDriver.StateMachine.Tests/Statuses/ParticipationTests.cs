@@ -145,7 +145,7 @@ public sealed class ParticipationTests
         Report(leader: 0, 1);
         ReportAfter(seconds: 10, leader: 0, 1);
 
-        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false));
+        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false));
 
         MovePlanner.Plan(cluster.Current).Should().ContainSingle().Which.SourceId.Should().Be(1);
     }

@@ -44,7 +44,7 @@ internal sealed class ImportedGroup
         Cluster.Apply(command).Should().Match<CommandOutcome>(outcome => outcome.IsAccepted);
 
     public void AcceptLoss(int factor = 3) => Apply(
-        new SetCollectionPlacement("docs", factor, CollectionPlacement.Anywhere, Forced: true) { AcceptsLoss = true });
+        new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: true) { AcceptsLoss = true });
 
     /// <summary>Records a scrub in which some replicas lack a vector that all others hold.</summary>
     public void Scrub(ulong[] lackingIds, params CopyFinding[] findings)

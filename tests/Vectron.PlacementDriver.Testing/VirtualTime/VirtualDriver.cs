@@ -242,6 +242,10 @@ public sealed class VirtualDriver : IDisposable
             RecordScrubRequest scrub => GetCompletedResult(CreateWorkerService().RecordScrub(scrub, context)),
             ConfirmCopiesRequest confirm => GetCompletedResult(CreateWorkerService().ConfirmCopies(confirm, context)),
             RepairCopiesRequest repair => GetCompletedResult(CreateWorkerService().RepairCopies(repair, context)),
+            SetWorkerPoolRequest pool => GetCompletedResult(
+                ActivatorUtilities.CreateInstance<Server.Rpc.Workers.PoolService>(nodeServices)
+                    .SetWorkerPool(pool, context)),
+            SetPlacementRequest rules => GetCompletedResult(CreateCollectionService().SetPlacement(rules, context)),
             SplitCollectionRequest split =>
                 GetCompletedResult(CreateCollectionService().SplitCollection(split, context)),
 

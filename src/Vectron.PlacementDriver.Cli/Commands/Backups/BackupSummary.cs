@@ -40,6 +40,9 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// <summary>Whether the cluster had seen signs that it took the place of a lost state.</summary>
     internal bool HasLostStateSigns { get; private init; }
 
+    /// <summary>The members of all pools but the default one.</summary>
+    internal int PoolMembers { get; private init; }
+
     /// <summary>The numbers that decide how much memory a restore needs.</summary>
     internal StateCounts Counts { get; private init; }
 
@@ -77,6 +80,7 @@ internal sealed record BackupSummary(string File, long Bytes)
     public BackupSummary WithLine(JsonProperty content) => content.Name switch
     {
         "totals" => WithTotals(content.Value) with { Counts = Counts.WithLine(content) },
+        "poolMember" => this with { Counts = Counts.WithLine(content), PoolMembers = PoolMembers + 1 },
         "worker" or "shard" or "collection" or "settingsRevision" or "peer" or "absent" or "reranker" or "reshape"
             or "idempotency" or "history" or "lastingHistory" or "openOutage" or "revocation" or "restorePart" =>
             this with { Counts = Counts.WithLine(content) },

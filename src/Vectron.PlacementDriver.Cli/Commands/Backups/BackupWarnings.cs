@@ -49,6 +49,17 @@ internal static class BackupWarnings
         }
     }
 
+    /// <summary>Warns that the backup's pools replace those of the cluster, if either has any.</summary>
+    public static void ShowReplacedPools(BackupSummary backup, int membersInCluster)
+    {
+        if (backup.PoolMembers > 0 || membersInCluster > 0)
+        {
+            CommandOutput.WriteNote(
+                $"warning: the backup's pools, with {Plural.Of(backup.PoolMembers, "member")}, replace those of this "
+                + $"cluster, with {Plural.Of(membersInCluster, "member")}. Check 'vectron-pd pools' afterwards");
+        }
+    }
+
     /// <summary>Writes the warnings about a backup that is about to be restored.</summary>
     public static void ShowBeforeRestore(BackupSummary backup, TimeProvider time)
     {

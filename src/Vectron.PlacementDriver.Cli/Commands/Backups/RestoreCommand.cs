@@ -37,6 +37,7 @@ internal static class RestoreCommand
         var size = ToSize(backup.Counts);
         var target = (await session.Admin.CanRestoreAsync(size, backup.Version, call: null, cancellationToken)).Value;
         BackupWarnings.ShowNewer(backup, target.NewestBackups);
+        BackupWarnings.ShowReplacedPools(backup, target.PoolMembers);
         if (session.Get(ChangeCommand.DryRun))
         {
             return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, Restored: null);

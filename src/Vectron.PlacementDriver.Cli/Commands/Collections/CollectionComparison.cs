@@ -58,6 +58,11 @@ internal static class CollectionComparison
             yield return new("requiredCapabilities", FormatSet(actual.RequiredCapabilities), FormatSet(expected));
         }
 
+        if (asked.Rules.Pool.Length > 0)
+        {
+            yield return new("pool", actual.Pool, asked.Rules.Pool);
+        }
+
         if (asked.Rules.UseZones.Count > 0)
         {
             yield return new("useZones", FormatSet(actual.UseZones), FormatSet(asked.Rules.UseZones));

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
@@ -101,7 +102,8 @@ internal static class CollectionsCommand
                 // Check that the collection exists before asking for confirmation.
                 var request = new GetCollectionStatusRequest { Name = session.GetRequired(name) };
                 await session.Client.GetCollectionStatusAsync(request, call: null, cancellationToken);
-                return $"{request.Name} will be deleted, which cannot be undone. {VectorsStay}.";
+                var size = await DescribeSizeAsync(session, request.Name, cancellationToken);
+                return $"{request.Name} {size}. It will be deleted, which cannot be undone. {VectorsStay}.";
             },
             FindDoneResult = async (session, cancellationToken) =>
             {
@@ -113,6 +115,14 @@ internal static class CollectionsCommand
             Execute = DeleteAsync,
             IsLongRunning = true,
         }.AttachTo(command);
+    }
+
+    private static async Task<string> DescribeSizeAsync(Session session, string name, CancellationToken token)
+    {
+        var picture = await session.Client.GetPictureAsync(ClusterStateReader.CreateSummaryRequest(name), null, token);
+        return picture.Collections.GetValueOrDefault(name)?.Size is { } size
+            ? $"holds {Plural.Of(size.Vectors, "vector")} ({Display.FormatBytes(size.Bytes)})"
+            : "holds an unknown number of vectors";
     }
 
     private static async Task<ChangeCommand.Result> DeleteAsync(

@@ -60,6 +60,7 @@ internal static class CreateCollectionCommand
         PlacementRuleOptions.RequiredCapabilities,
         PlacementRuleOptions.AllowedZones,
         PlacementRuleOptions.ForbiddenZones,
+        PlacementRuleOptions.Pool,
         Protect,
     ];
 
@@ -116,6 +117,7 @@ internal static class CreateCollectionCommand
             RequiredCapabilities = { session.Get(PlacementRuleOptions.RequiredCapabilities) ?? [] },
             UseZones = { session.Get(PlacementRuleOptions.AllowedZones) ?? [] },
             AvoidZones = { session.Get(PlacementRuleOptions.ForbiddenZones) ?? [] },
+            Pool = session.Get(PlacementRuleOptions.Pool) ?? "",
         },
         DeleteProtected = session.Get(Protect),
         Force = session.Get(Force),

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Commands.Waits;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -16,7 +17,8 @@ internal static class PlacementCommand
 {
     private static readonly Option<bool> Force = new("--force")
     {
-        Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas",
+        Description = "Allow an even replication factor, rules that leave fewer eligible workers than replicas, "
+            + "and a pool with a worse spread",
     };
 
     private static readonly Option<bool> AcceptLoss = new("--accept-loss")
@@ -138,11 +140,18 @@ internal static class PlacementCommand
     private static async Task<PlacementReport> DryRunAsync(
         Session session, SetPlacementRequest request, PlacementRules newRules, CancellationToken cancellationToken)
     {
-        var dryRun = new DryRunRequest { SetPlacement = request, SkipPlan = true };
+        // The workers' bytes come with the plan.
+        var dryRun = new DryRunRequest { SetPlacement = request, SkipPlan = request.Changes.Pool.Length == 0 };
         var response = await ChangeCommand.DryRunAsync(session, dryRun, cancellationToken);
         var report = PlacementReport.Of(request.Collection, "nothing was changed; the rules would be", newRules);
         var wouldChange = DryRunReport.FindWouldChange([response]);
-        return report with { Changed = false, WouldChange = wouldChange, Warnings = [.. response.Warnings] };
+        return report with
+        {
+            Changed = false,
+            WouldChange = wouldChange,
+            Warnings = [.. response.Warnings],
+            WorkerBytes = WorkerBytesRow.Of([response]),
+        };
     }
 
     private static async Task<PlacementReport> ApplyAsync(
@@ -159,7 +168,8 @@ internal static class PlacementCommand
 
         // Somebody else may have changed another rule meanwhile.
         var rulesNow = response.Rules ?? PlacementRuleEdits.Apply(request.Changes, oldRules);
-        var goal = new WantedRules { Collection = request.Collection, Rules = rulesNow };
+        var wanted = new PlacementRules(rulesNow) { Pool = PoolsCommand.GetName(rulesNow) };
+        var goal = new WantedRules { Collection = request.Collection, Rules = wanted };
         var (code, waitWarnings) = session.Get(Wait)
             ? await WaitAsync(session, goal, removalScrub, cancellationToken)
             : (await ScrubOnceIfNeededAsync(session, removalScrub, oldRules.ReplicationFactor, cancellationToken), []);

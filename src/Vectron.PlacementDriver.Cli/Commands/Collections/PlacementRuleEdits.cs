@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Google.Protobuf.Collections;
+using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
@@ -20,6 +21,7 @@ internal static class PlacementRuleEdits
         PlacementRuleOptions.RequiredCapabilities,
         PlacementRuleOptions.AllowedZones,
         PlacementRuleOptions.ForbiddenZones,
+        PlacementRuleOptions.Pool,
         Clear,
     ];
 
@@ -35,6 +37,7 @@ internal static class PlacementRuleEdits
             RequiredCapabilities = ReadRule(session, PlacementRuleOptions.RequiredCapabilities, RequireRule),
             UseZones = ReadRule(session, PlacementRuleOptions.AllowedZones, UseZoneRule),
             AvoidZones = ReadRule(session, PlacementRuleOptions.ForbiddenZones, AvoidZoneRule),
+            Pool = session.Get(PlacementRuleOptions.Pool) ?? "",
         };
         if (session.Get(PlacementRuleOptions.ReplicationFactor) is { } factor)
         {
@@ -52,6 +55,12 @@ internal static class PlacementRuleEdits
         UpdateRule(rules.RequiredCapabilities, changes.RequiredCapabilities);
         UpdateRule(rules.UseZones, changes.UseZones);
         UpdateRule(rules.AvoidZones, changes.AvoidZones);
+        if (changes.Pool.Length > 0)
+        {
+            // As in the driver's answers, the default pool has no name.
+            rules.Pool = changes.Pool == PoolsCommand.DefaultPool ? "" : changes.Pool;
+        }
+
         return rules;
     }
 

@@ -22,6 +22,23 @@ internal static class PlacementRuleOptions
     /// <summary>The forbidden zones.</summary>
     public static Option<string[]> ForbiddenZones { get; } = CreateMultiValueOption("--avoid-zone", "Forbidden zone; may be repeated");
 
+    /// <summary>The pool.</summary>
+    public static Option<string> Pool { get; } = new("--pool")
+    {
+        Description = "Pool of the workers that hold the replicas; needs the role operator",
+        Validators =
+        {
+            // The API takes an empty name for none, so an unset variable in a script would go unnoticed.
+            result =>
+            {
+                if (result.Tokens is [{ Value: "" }])
+                {
+                    result.AddError("--pool needs a name, such as default");
+                }
+            },
+        },
+    };
+
     /// <summary>Creates an option that takes several values.</summary>
     public static Option<string[]> CreateMultiValueOption(string name, string description) =>
         new(name) { Description = description, AllowMultipleArgumentsPerToken = true };

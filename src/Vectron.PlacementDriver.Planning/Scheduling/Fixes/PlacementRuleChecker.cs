@@ -22,7 +22,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
     {
         // The context caches a collection's rules together with the workers that match them.
         var rules = context.GetMatchingWorkers(tally.Shard).Rules;
-        return !rules.IsUnrestricted && BreaksRules(context.Snapshot, tally.Shard, rules);
+        return context.MayForbidWorkers(rules) && BreaksRules(context.Snapshot, tally.Shard, rules);
     }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)
@@ -65,7 +65,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
     {
         var violatingShards = planning.Snapshot.Collections.Values
-            .Where(collection => !collection.Placement.IsUnrestricted)
+            .Where(collection => planning.Health.MayForbidWorkers(collection.Placement))
             .SelectMany(collection => FindViolatingShards(planning, collection));
         foreach (var shard in violatingShards)
         {
@@ -89,15 +89,10 @@ internal sealed class PlacementRuleChecker : ShardChecker
         PlacementSnapshot snapshot, Shard shard)
     {
         var rules = snapshot.Collections[shard.Collection].Placement;
-        if (rules.IsUnrestricted)
-        {
-            yield break;
-        }
-
         foreach (var id in shard.Replicas)
         {
             var worker = snapshot.Workers[id];
-            if (rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement)
+            if (rules.FindUnmetRequirement(worker) is { } unmetRequirement)
             {
                 yield return (id, unmetRequirement);
             }

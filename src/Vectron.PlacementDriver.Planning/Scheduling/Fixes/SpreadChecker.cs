@@ -45,8 +45,7 @@ internal abstract class SpreadChecker : ShardChecker
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
     {
         // Only eligible workers can be targets, so there is nothing to plan if they span too few locations.
-        var eligibleTopology = planning.Health.GetMatchingWorkers(CollectionPlacement.Anywhere).Eligible;
-        if (!HasEnoughLocations(eligibleTopology))
+        if (!HasEnoughLocations(planning.Health.EligibleWorkers))
         {
             return [];
         }

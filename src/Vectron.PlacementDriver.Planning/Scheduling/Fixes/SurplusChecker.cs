@@ -155,7 +155,7 @@ internal sealed class SurplusChecker : ShardChecker
             IsOutsideGroup: snapshot.GetReplica(shard, worker).StaysOutside,
             snapshot.GetReplica(shard, worker).IsBehind,
             worker.IsDraining,
-            BreaksRules: rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
+            BreaksRules: rules?.Allows(worker) == false,
             Neighbours: Topology.CountNeighbours(snapshot, shard, worker, worker.Id),
             ExcessOfCollection: spread?.GetExcess(worker.Id) ?? 0,
             IsFollower: worker.Id != shard.LeaderId,

@@ -29,7 +29,7 @@ internal static class RecordSize
     public static long Of(Worker worker)
     {
         var location = worker.Location;
-        var textBytes = OfTexts(worker.GrpcAddress, worker.RaftAddress, worker.DataIncarnation)
+        var textBytes = OfTexts(worker.GrpcAddress, worker.RaftAddress, worker.DataIncarnation, worker.Pool ?? "")
             + OfTexts(location.Region, location.Zone, location.Rack)
             + OfTexts(worker.Capabilities.AsSpan());
         var listBytes = (sizeof(ulong) * worker.Shards.Count)
@@ -76,7 +76,8 @@ internal static class RecordSize
     /// <summary>The texts of a collection's rules.</summary>
     public static long Of(CollectionPlacement rules) => OfTexts(rules.RequiredCapabilities.AsSpan())
         + OfTexts(rules.UseZones.AsSpan())
-        + OfTexts(rules.AvoidZones.AsSpan());
+        + OfTexts(rules.AvoidZones.AsSpan())
+        + OfTexts(rules.Pool ?? "");
 
     /// <summary>A reranker.</summary>
     public static long Of(Reranker reranker) => BytesPerRecord

@@ -1,9 +1,11 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Planning.Answers;
+using Vectron.PlacementDriver.Planning.Warnings;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Commands;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
@@ -17,6 +19,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, TimeProvider time)
 {
     private const int MaxHistoryEntries = 1_000;
+    private const int MaxWorkers = 10_000;
     private const string DryRunMethod = "/vectron.placementdriver.admin.v1.DryRunService/DryRun";
 
     private readonly DryRunResponse response = new() { WouldChange = false };
@@ -69,6 +72,7 @@ internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, 
                     call.CancellationToken);
                 response.Plan.AddRange(plan);
                 response.WaitReasons.AddRange(waitReasons);
+                await ForecastSizesAsync(command, before, after, call);
             }
         }
 
@@ -94,6 +98,30 @@ internal sealed class DryRunContext(bool includePlan, ForecastRunner forecasts, 
 
     private static IEnumerable<string>? FindCollectionsOn(ulong workerId, PlacementSnapshot state) =>
         state.FindWorker(workerId)?.Shards.Select(id => state.Shards[id].Collection);
+
+    private async Task ForecastSizesAsync(
+        Command command, PlacementSnapshot before, PlacementSnapshot after, ServerCallContext call)
+    {
+        if (command is not (DrainWorker or DecommissionWorkers or SetWorkerPool or SetCollectionPlacement))
+        {
+            return;
+        }
+
+        var sizes = await forecasts.RunAsync(
+            call.GetHttpContext(), token => SizeForecast.Of(before, after, token), call.CancellationToken);
+        response.Warnings.AddRange(sizes.Warnings);
+        response.WorkerBytes.AddRange(sizes.Workers
+            .OrderByDescending(worker => Math.Abs(worker.BytesAfterwards - worker.BytesNow))
+            .Take(MaxWorkers)
+            .OrderBy(worker => worker.WorkerId)
+            .Select(worker => new WorkerBytes
+            {
+                WorkerId = worker.WorkerId,
+                Pool = worker.Pool,
+                Now = worker.BytesNow,
+                Afterwards = worker.BytesAfterwards,
+            }));
+    }
 
     private void RecordChanges(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {

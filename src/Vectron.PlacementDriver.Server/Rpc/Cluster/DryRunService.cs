@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Security;
 using Change = Vectron.PlacementDriver.Protocol.Admin.V1.DryRunRequest.ChangeOneofCase;
 using CollectionService = Vectron.PlacementDriver.Server.Rpc.Collections.CollectionService;
+using PoolService = Vectron.PlacementDriver.Server.Rpc.Workers.PoolService;
 using WorkerService = Vectron.PlacementDriver.Server.Rpc.Workers.WorkerService;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
@@ -18,6 +19,7 @@ internal sealed class DryRunService(
     TimeProvider time,
     PlacementService placement,
     WorkerService workers,
+    PoolService pools,
     CollectionService collections,
     OperationsService operations,
     AccessService access,
@@ -68,6 +70,7 @@ internal sealed class DryRunService(
         Change.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
         Change.DeclareDiskSound => workers.DeclareDiskSound(request.DeclareDiskSound, context),
         Change.DecommissionWorkers => workers.DecommissionWorkers(request.DecommissionWorkers, context),
+        Change.SetWorkerPool => pools.SetWorkerPool(request.SetWorkerPool, context),
         Change.ConfirmCopies => workers.ConfirmCopies(request.ConfirmCopies, context),
         Change.RepairCopies => workers.RepairCopies(request.RepairCopies, context),
         Change.SetPlacement => collections.SetPlacement(request.SetPlacement, context),

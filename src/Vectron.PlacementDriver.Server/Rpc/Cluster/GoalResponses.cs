@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Kind = Vectron.PlacementDriver.Protocol.Admin.V1.Goal.KindOneofCase;
@@ -55,6 +56,7 @@ internal static class GoalResponses
                 DecommissionGoal.Check(state, goal.Decommissioned.WorkerIds.Select(id => ParseWorkerId(state, id))),
             Kind.Split =>
                 SplitGoal.Check(state, CollectionRequests.RequireValidName(goal.Split.Collection), goal.Split.Shards),
+            Kind.Members => CheckMembers(goal.Members, state),
             Kind.Replacement => CheckReplacement(goal.Replacement, state, seen, token),
             Kind.Rules => CheckRules(goal.Rules, state, seen, token),
             Kind.PlanFinished when goal.PlanFinished => PlanGoal.Check(state, seen, token),
@@ -83,6 +85,13 @@ internal static class GoalResponses
 
         var before = goal.Before.Shards.Select(shard => (shard.ShardId, shard.Members));
         return ReplacementGoal.Check(state, workerId, before, seen, token);
+    }
+
+    private static GoalStatus CheckMembers(WantedMembers goal, PlacementSnapshot state)
+    {
+        var members = new SetWorkerPool(goal.Pool, [.. goal.Workers], Forced: false);
+        new RequestValidator().EnsureValid(members);
+        return PoolGoal.Check(state, members.Pool, members.Workers);
     }
 
     private static GoalStatus CheckRules(

@@ -3,9 +3,11 @@ using Vectron.PlacementDriver.Planning.Warnings;
 using Vectron.PlacementDriver.Platform.Connections;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
 using Vectron.PlacementDriver.Server.Watching;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.State;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -32,6 +34,7 @@ internal sealed class CollectionService(
     {
         var snapshot = await reader.ReadAsync(context);
         var command = PlacementRequests.ToCommand(request, snapshot);
+        EnsureCallerMayChoosePool(command.Placement, context);
         if (snapshot.FindCollection(command.Name) is { } collection)
         {
             if (!request.Force)
@@ -39,9 +42,10 @@ internal sealed class CollectionService(
                 EnsureDotStaysRequired(collection, command);
             }
 
-            if (request.RequireEnoughWorkers)
+            // The command itself judges a new pool, unless it is forced.
+            if (request.RequireEnoughWorkers && (command.Placement.Pool is null || request.Force))
             {
-                EnsureEnoughWorkers(snapshot, command);
+                EnsureEnoughWorkers(snapshot, command.GetRules(collection), command.ReplicationFactor);
             }
         }
 
@@ -63,6 +67,8 @@ internal sealed class CollectionService(
         var distance = validator.ParseDistance(request.Distance);
         var rules = request.Rules ?? new PlacementRules();
         var placement = PlacementRequests.ToPlacement(rules);
+        placement = placement with { Pool = PoolName.ToStored(placement.Pool) };
+        EnsureCallerMayChoosePool(placement, context);
         var options = new CollectionOptions(
             request.Shards, rules.ReplicationFactor, placement, request.DeleteProtected, request.Force);
         var command = new CreateCollection(request.Name, request.Dimension, distance) { Options = options };
@@ -116,9 +122,19 @@ internal sealed class CollectionService(
         return new CancelSplitResponse();
     }
 
-    private static void EnsureEnoughWorkers(PlacementSnapshot snapshot, SetCollectionPlacement command)
+    // A pool keeps other tenants away, so a tenant-admin must not put one there.
+    private static void EnsureCallerMayChoosePool(CollectionPlacement rules, ServerCallContext context)
     {
-        var shortage = ChangeWarnings.DescribeWorkerShortage(snapshot, command.Placement, command.ReplicationFactor);
+        if (rules.Pool is not null && CallerAuthenticator.GetIdentity(context) is { Role: not Role.Operator } caller)
+        {
+            var reason = $"{caller} may not choose a pool: that needs the role operator";
+            throw new RpcException(new Status(StatusCode.PermissionDenied, reason));
+        }
+    }
+
+    private static void EnsureEnoughWorkers(PlacementSnapshot snapshot, CollectionPlacement rules, int factor)
+    {
+        var shortage = ChangeWarnings.DescribeWorkerShortage(snapshot, rules, factor);
         if (shortage is not null)
         {
             throw RpcStatus.FailedPrecondition(

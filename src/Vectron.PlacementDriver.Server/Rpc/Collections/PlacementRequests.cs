@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.StateMachine.Collections;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.State;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
@@ -14,13 +15,25 @@ internal static class PlacementRequests
     {
         var command = request.Changes is null ? ReplaceAllRules(request) : ChangeNamedRules(request, snapshot);
 
-        // Null instead of false keeps the field out of the log entry.
-        return new RequestValidator().EnsureValid(command with { AcceptsLoss = request.AcceptLoss ? true : null });
+        // Naming the present pool changes nothing, and so needs neither a role nor a feature level.
+        var pool = request.Changes?.Pool ?? request.Rules.Pool;
+        var changesPool = pool.Length > 0 && pool != PoolName.Of(snapshot.FindCollection(command.Name)?.Placement.Pool);
+
+        // Null instead of false keeps a field out of the log entry.
+        return new RequestValidator().EnsureValid(command with
+        {
+            Placement = command.Placement with { Pool = changesPool ? pool : null },
+            ForcesPool = changesPool && request.Force ? true : null,
+            AcceptsLoss = request.AcceptLoss ? true : null,
+        });
     }
 
     /// <summary>Converts the rules other than the replication factor.</summary>
     public static CollectionPlacement ToPlacement(PlacementRules rules) =>
-        new([.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones]);
+        new([.. rules.RequiredCapabilities], [.. rules.UseZones], [.. rules.AvoidZones])
+        {
+            Pool = rules.Pool.Length == 0 ? null : rules.Pool,
+        };
 
     private static SetCollectionPlacement ReplaceAllRules(SetPlacementRequest request)
     {

@@ -82,6 +82,7 @@ internal static class WorkerDescriptions
             DrainingSinceUnixMs = worker.DrainingSinceUnixMs,
             MaintenanceUntilUnixMs = worker.MaintenanceUntilUnixMs,
             RetiredSinceUnixMs = worker.RetiredSinceUnixMs,
+            Pool = worker.ShownPool,
             Rack = worker.Location.Rack,
             Zone = worker.Location.Zone,
             Region = worker.Location.Region,

@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.StateMachine.Messages;
 
 namespace Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 
-/// <summary>Enforces a collection's placement rules: required capabilities, zones to use and zones to avoid.</summary>
+/// <summary>Enforces a collection's placement rules: its pool, required capabilities, and zones.</summary>
 /// <remarks>Like all shard deciders, it is asked only about requests that have a shard.</remarks>
 internal sealed class CollectionRulesDecider : IDecider
 {
@@ -25,7 +25,7 @@ internal sealed class CollectionRulesDecider : IDecider
         var worker = request.Worker;
         var shard = request.Shard!;
         var rules = request.Context.GetRules(shard);
-        return rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement
+        return rules.FindUnmetRequirement(worker) is { } unmetRequirement
             ? MessageCode.DeciderLacks.With(worker.Id, unmetRequirement, shard.Collection)
             : MessageCode.DeciderHasAll.With(worker.Id, shard.Collection);
     }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Assignments;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
@@ -26,7 +27,6 @@ internal sealed class PlacementContext(
     private Func<Worker, ulong>? getCapacity;
     private ImmutableArray<Worker> eligibleWorkers;
     private ImmutableArray<Worker>? possibleHosts;
-    private WorkerIndex? eligibleIndex;
 
     /// <summary>The state.</summary>
     public IPlacementState State { get; } = state;
@@ -61,9 +61,11 @@ internal sealed class PlacementContext(
     private SortedSet<string> ExistingZones =>
         field ??= new(State.AllWorkers.Select(worker => worker.Location.Zone).Distinct(), StringComparer.Ordinal);
 
-    /// <summary>Whether a worker is in <see cref="Eligible"/>.</summary>
-    internal bool IsAmongEligible(Worker worker) =>
-        (eligibleIndex ??= new WorkerIndex([.. Eligible])).Contains(worker.Id);
+    /// <inheritdoc cref="Eligible"/>
+    internal WorkersByPool EligibleByPool => field ??= new(Eligible);
+
+    /// <inheritdoc cref="PossibleHosts"/>
+    internal WorkersByPool PossibleHostsByPool => field ??= new(PossibleHosts);
 
     /// <summary>The capacity of a worker relative to the others, at least 1.</summary>
     internal ulong GetCapacity(Worker worker)
@@ -72,12 +74,12 @@ internal sealed class PlacementContext(
         return getCapacity(worker);
     }
 
-    /// <summary>The rules of a shard's collection. A deleted collection has no restrictions.</summary>
+    /// <summary>The rules of a shard's collection. A deleted collection has the default ones.</summary>
     internal CollectionPlacement GetRules(Shard shard)
     {
         if (lastLookup.Collection != shard.Collection)
         {
-            var rules = State.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere;
+            var rules = State.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Default;
             lastLookup = (shard.Collection, rules, Workers: null);
         }
 
@@ -100,7 +102,7 @@ internal sealed class PlacementContext(
             return workers;
         }
 
-        var simplified = rules.IsUnrestricted ? rules : rules.Simplify(ExistingZones);
+        var simplified = rules.NarrowsPool ? rules.Simplify(ExistingZones) : rules;
         workers = simplified == rules ? new MatchingWorkers(this, rules) : GetMatchingWorkers(simplified);
         workersByRules.Add(rules, workers);
         return workers;

@@ -70,7 +70,7 @@ internal sealed class SpareWorkerDecider : IDecider
         if (context.State.FeatureLevel < Level3.LastSpareWorker)
         {
             // These levels also count the workers that the collection's rules exclude.
-            return context.GetMatchingWorkers(CollectionPlacement.Anywhere).CountSpareWorkers(shard);
+            return context.GetMatchingWorkers(CollectionPlacement.Default).CountSpareWorkers(shard);
         }
 
         return context.GetMatchingWorkers(shard).CountSpareWorkers(shard);

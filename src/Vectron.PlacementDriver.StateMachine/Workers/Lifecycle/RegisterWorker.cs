@@ -189,7 +189,7 @@ public sealed record RegisterWorker(
         var keepsTimeoutRunning = isJoiningWithReplicas && draft.FeatureLevel >= Level2.FailingWorkers;
         var recordsJoinTime = IsNew(before) && draft.FeatureLevel >= Level4.PatientPlanning;
         var hasDataIncarnation = DataIncarnation.Length > 0;
-        return before with
+        return draft.WithPool(before with
         {
             GrpcAddress = GrpcAddress,
             Capabilities = [.. Capabilities.Distinct().Order(StringComparer.Ordinal)],
@@ -212,7 +212,7 @@ public sealed record RegisterWorker(
             RetiredSinceUnixMs = 0,
             LastReturn = WorkerRestartHistory.UpdateOnRegistration(draft, before),
             JoinedUnixMs = recordsJoinTime ? draft.ClockUnixMs : before.JoinedUnixMs,
-        };
+        });
     }
 
     // These steps need the draft as it was before the registration.

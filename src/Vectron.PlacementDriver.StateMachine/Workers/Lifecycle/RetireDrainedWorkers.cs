@@ -15,9 +15,14 @@ public sealed record RetireDrainedWorkers : Command
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => Level13.Decommissions;
 
-    /// <summary>Retires an empty worker, and frees its address. Its disk can never claim the id again.</summary>
-    internal static void Retire(PlacementDraft draft, Worker worker) =>
+    /// <summary>
+    /// Retires an empty worker, and frees its address, also from its pool. Its disk can never claim the id again.
+    /// </summary>
+    internal static void Retire(PlacementDraft draft, Worker worker)
+    {
         WorkerIdentity.Retire(draft, worker with { DataIncarnation = "" }, MessageCode.WorkerDecommissioned.With());
+        draft.SetPoolMembers(draft.PoolMembers.Remove(worker.RaftAddress));
+    }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

@@ -61,6 +61,12 @@ internal static class WorkerRows
             Rpc(site => new DecommissionWorkersRequest { WorkerIds = { site.Facts["NEW_WORKER"] } })
                 .After(register.Run),
             Command("worker decommission NEW_WORKER --yes").After(register.Run),
+            Rpc(new ListPoolsRequest()),
+            Command("pools"),
+            .. Pair(
+                Rpc(new SetWorkerPoolRequest { Pool = "large", Workers = { "2" }, Force = true }),
+                Rpc(new SetWorkerPoolRequest { Pool = "default", Workers = { "2" } }, "default")),
+            .. Pair(Command("pools add large 2 --force"), Command("pools remove 2")),
         ];
     }
 

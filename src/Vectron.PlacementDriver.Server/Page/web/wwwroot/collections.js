@@ -9,6 +9,11 @@ import { Figure, Name, SearchField, ShardStatusBadge } from "./parts.js";
 
 const LEVELS_WORST_FIRST = ["none", "no_majority", "reduced", "full"];
 
+const POOL_COLUMN = {
+  key: "pool", title: "Pool", width: "minmax(4.5rem, .7fr)",
+  sortValue: row => row.pool, cell: row => html`<${Name} text=${row.pool} isSmall />`,
+};
+
 // An unknown size sorts below an empty collection.
 function sizeColumn(key, title, format) {
   const getValue = row => store.collectionSizes.get(row.name)?.[key];
@@ -43,6 +48,7 @@ export function Collections() {
     { key: "worst", title: "Worst shard", width: "minmax(7rem, 1fr)", showOnNarrowScreen: true, sortValue: row => LEVELS_WORST_FIRST.indexOf(row.worstLevel), cell: row => html`<${ShardStatusBadge} level=${row.worstLevel} />` },
     { key: "shards", title: "Shards", width: "minmax(4.5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: row => row.shards, cell: describeShards },
     ...(store.collectionSizes.size ? sizeColumns : []),
+    ...(store.pools.length > 1 ? [POOL_COLUMN] : []),
     { key: "led", title: "Led", width: "minmax(4rem, .6fr)", alignRight: true, sortValue: row => row.shardsWithLeader, cell: row => row.shardsWithLeader },
     { key: "factor", title: "Replicas", width: "minmax(5rem, .6fr)", alignRight: true, sortValue: row => row.factor, cell: row => row.factor },
     { key: "dimension", title: "Dimension", width: "minmax(6.25rem, .6fr)", alignRight: true, sortValue: row => row.dimension, cell: row => row.dimension },

@@ -1,6 +1,6 @@
 import { html, useEffect, useRef, useState } from "./vendor.js";
 import { store, showsOldData } from "./store.js";
-import { capitalize, formatElapsed, model, formatLocation, formatCount, formatSize } from "./model.js";
+import { capitalize, formatElapsed, model, formatLocation, formatBytes, formatCount, formatSize } from "./model.js";
 import { usePolledAnswer } from "./polling.js";
 import { selectItem } from "./route.js";
 import { Banner } from "./banner.js";
@@ -137,6 +137,7 @@ function WorkerDetails({ id }) {
     <dl class="facts">
       <dt>gRPC</dt><dd>${worker.grpc}</dd><dt>Raft</dt><dd>${worker.raft}</dd>
       <dt>Place</dt><dd>${formatLocation(worker) || html`<span class="muted">unknown</span>`}</dd>
+      ${worker.pool && html`<dt>Pool</dt><dd>${worker.pool}</dd>`}
       <dt>Last heartbeat</dt><dd>${formatElapsed(worker.beat)} ago</dd>
       <dt>Capabilities</dt><dd>${worker.capabilities || html`<span class="muted">none announced</span>`}</dd>
       ${worker.searchOnly && html`<dt>Role</dt><dd>only serves searches</dd>`}
@@ -147,6 +148,7 @@ function WorkerDetails({ id }) {
       <dt>Memory</dt><dd><${Meter} label="Memory" value=${worker.memory} /></dd>
       <dt>Disk</dt><dd><${Meter} label="Disk" value=${worker.disk} /></dd>
       <dt>Vectors</dt><dd><${Figure} value=${worker.vectors} /></dd>
+      <dt>Bytes</dt><dd><${Figure} value=${worker.bytes} format=${formatBytes} /></dd>
       <dt>Queries/s</dt><dd><${Figure} value=${worker.qps} /></dd>
     </dl>
     ${findings.length > 0 && html`
@@ -173,6 +175,7 @@ function CollectionDetails({ id }) {
       <dt>Dimension</dt><dd>${collection.dimension}</dd><dt>Distance</dt><dd>${collection.distance}</dd>
       <dt>Replication factor</dt><dd>${collection.factor}</dd><dt>Created</dt><dd>${formatElapsed(collection.created)} ago</dd>
       <dt>Size</dt><dd><${Figure} value=${store.collectionSizes.get(id)} format=${formatSize} /></dd>
+      <dt>Pool</dt><dd>${collection.pool}</dd>
       <dt>Zones to use</dt><dd>${collection.useZones.join(", ") || "any"}</dd>
       <dt>Zones to avoid</dt><dd>${collection.avoidZones.join(", ") || "none"}</dd>
       <dt>Required capabilities</dt><dd>${collection.capabilities.join(", ") || "none"}</dd>

@@ -3,7 +3,7 @@ export const store = {
   connected: false, loaded: false, updatedAt: 0, revision: 0, clock: 0, cluster: 0, uid: "", featureLevel: 1,
   health: null, node: null, members: [], workers: new Map(), collections: new Map(), shards: new Map(), events: [],
   shardSizes: new Map(), collectionSizes: new Map(), samples: [], hasSeenQueries: false, version: 0,
-  currentUntil: 0, splits: [],
+  currentUntil: 0, splits: [], pools: [],
 };
 
 // A node sends a message at least every five seconds, even if nothing has changed.
@@ -105,6 +105,7 @@ function applyChange(change) {
     cluster: change.cluster ?? 0, uid: change.uid ?? "", featureLevel: change.featureLevel ?? 1, health: change.health, node: change.node, members: change.members ?? [],
   });
   store.splits = change.splits ?? [];
+  store.pools = change.pools ?? [];
   // A node that does not serve still sends messages, but its state stands still.
   store.currentUntil = isUnavailable() ? Math.max(store.currentUntil, change.stateClock ?? 0) : store.clock;
   const samples = (change.samples ?? []).map(({ at, rate = 0, queries = 0 }) => ({ at: at / 1000, rate, queries }));

@@ -1,9 +1,10 @@
 import { html } from "./vendor.js";
 import { store } from "./store.js";
-import { formatCount, formatElapsed, model, formatLocation, formatWorkerStatus } from "./model.js";
+import { formatBytes, formatCount, formatElapsed, model, formatLocation, formatWorkerStatus } from "./model.js";
 import { bindParameter, selectItem } from "./route.js";
 import { Grid, useIsNarrowScreen } from "./virtual.js";
 import { Figure, Meter, Name, SearchField, WorkerStatusBadge } from "./parts.js";
+import { Pools } from "./pools.js";
 
 const NO_WORKERS_TEXT = "No worker has registered yet. Workers register at any node's gRPC address. "
   + "See docs/start/connect.md for real ones, or docs/start/try-it.md for simulated ones.";
@@ -15,10 +16,10 @@ function meterColumn(key, title) {
   };
 }
 
-function figureColumn(key, title, width) {
+function figureColumn(key, title, width, format) {
   return {
     key, title, width, alignRight: true,
-    sortValue: worker => worker[key] ?? 0, cell: worker => html`<${Figure} value=${worker[key]} />`,
+    sortValue: worker => worker[key] ?? 0, cell: worker => html`<${Figure} value=${worker[key]} format=${format} />`,
   };
 }
 
@@ -48,11 +49,14 @@ function getColumns(rows, isNarrowScreen) {
       cell: worker => formatLocation(worker)
         ? html`<${Name} text=${formatLocation(worker)} isSmall />`
         : html`<span class="muted">unknown</span>` },
+    store.pools.length > 1 && { key: "pool", title: "Pool", width: "minmax(4.5rem, .7fr)",
+      sortValue: worker => worker.pool, cell: worker => html`<${Name} text=${worker.pool} isSmall />` },
     isReported("cpu") && meterColumn("cpu", "CPU"),
     isReported("memory") && meterColumn("memory", "Memory"),
     isReported("disk") && meterColumn("disk", "Disk"),
     store.hasSeenQueries && figureColumn("qps", "Queries/s", "minmax(5.75rem, .6fr)"),
     isReported("vectors") && figureColumn("vectors", "Vectors", "minmax(5.25rem, .7fr)"),
+    isReported("bytes") && figureColumn("bytes", "Bytes", "minmax(4.75rem, .7fr)", formatBytes),
     { key: "replicas", title: "Replicas", width: "minmax(5rem, .6fr)", alignRight: true,
       sortValue: worker => worker.replicas ?? 0, cell: worker => worker.replicas ?? 0 },
     { key: "leads", title: "Leads", width: "minmax(4rem, .5fr)", alignRight: true,
@@ -67,11 +71,13 @@ export function Workers() {
   const [search, setSearch] = bindParameter("find");
   const searchText = search.trim().toLowerCase();
   const rows = [...store.workers.values()].filter(worker => !searchText
-    || `${worker.id} ${worker.grpc} ${worker.raft} ${formatWorkerStatus(worker)} ${formatLocation(worker)}`.toLowerCase().includes(searchText));
+    || `${worker.id} ${worker.grpc} ${worker.raft} ${formatWorkerStatus(worker)} ${formatLocation(worker)} ${worker.pool}`
+      .toLowerCase().includes(searchText));
   const columns = getColumns(rows, useIsNarrowScreen());
   return html`
+    <${Pools} />
     <div class="bar-top">
-      <${SearchField} value=${search} onInput=${setSearch} placeholder="id, address, zone, silent…" />
+      <${SearchField} value=${search} onInput=${setSearch} placeholder="id, address, zone, pool, silent…" />
       <p class="muted" role="status">
         ${rows.length.toLocaleString("en")} of ${formatCount(store.workers.size, "worker")}</p>
     </div>
