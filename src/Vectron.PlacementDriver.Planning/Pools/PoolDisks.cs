@@ -85,6 +85,5 @@ public sealed record PoolDisks(
     }
 
     private static bool MayJoin(IPlacementState state, Shard shard, Worker worker) =>
-        !shard.IsHost(worker.Id)
-        && (!shard.IsRemovedMember(worker.Id) || ReturnRule.GetsOwnNodeId(state, shard, worker));
+        !shard.IsHost(worker.Id) && !ReturnRule.IsBarred(state, shard, worker);
 }

@@ -20,13 +20,14 @@ internal static partial class EnglishMessages
         (MessageCode.MemberNamedByGrpcAddress,
             "{0} is the gRPC address of worker {1}: give its id, or its raft address {2}"),
 
-        // {0} is one of the two PoolHarm texts, and {3} of the second is a PoolDomain.
+        // {0} is one of the PoolHarm texts, and {3} of the second is a PoolDomain.
         (MessageCode.PoolTooSmall, "{0} needs {1:replica} of each shard, but would have only {3:worker} "
             + "in pool '{2}'. Only registered workers that stay count. "
             + "Nothing was changed: add workers first, or add --force"),
         (MessageCode.PoolSpreadsWorse, "{0} would have {2} replicas of a shard in one {3} of pool '{1}', instead of "
             + "{4}. Nothing was changed: add a worker in another {3} first, or add --force"),
         (MessageCode.PoolHarmToCollection, "collection {0:q}"),
+        (MessageCode.PoolHarmToShard, "former members without 'rejoin' cannot return, and shard {0} of {1:q}"),
         (MessageCode.PoolHarmToNewCollections, "by replication_factor, a new collection"),
         (MessageCode.PoolDomainZone, "zone"),
         (MessageCode.PoolDomainRack, "rack"),

@@ -263,5 +263,5 @@ internal enum MessageCode
     WorkerChangedPool, AddressChangedPool, CollectionChangedPool, CollectionBeganInPool, LacksPool, UnknownPool,
     TooManyPools, TooManyPoolMembers, RetiredWorkerInNoPool, SearchOnlyWorkerInNoPool, MemberNamedByGrpcAddress,
     PoolTooSmall, PoolSpreadsWorse, PoolHarmToCollection, PoolHarmToNewCollections,
-    PoolDomainZone, PoolDomainRack, PoolDomainHost,
+    PoolDomainZone, PoolDomainRack, PoolDomainHost, PoolHarmToShard,
 }

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
+using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Pools;
@@ -9,6 +11,9 @@ namespace Vectron.PlacementDriver.StateMachine.Pools;
 /// <summary>Refuses a change of pools that leaves a collection too few workers, or a worse spread.</summary>
 internal static class PoolGuard
 {
+    // Among more workers, the few that a shard has used up hardly matter, and each shard would be slow to judge.
+    private const int MaxWorkersOfSmallPool = 64;
+
     /// <summary>Refuses a pool that has neither a member nor a collection.</summary>
     public static CodedMessage? FindUnknownPool(PlacementDraft draft, string? pool)
     {
@@ -25,7 +30,10 @@ internal static class PoolGuard
         var staying = FindStaying(draft);
         var (before, after) = (staying.Filter(collection.Placement), staying.Filter(rules));
         var subject = MessageCode.PoolHarmToCollection.With(collection.Name);
-        return FindHarm(draft, subject, rules, factor, before, after);
+        return FindHarm(draft, subject, rules, factor, before, after)
+            ?? collection.Routes.ShardIds
+                .Select(id => FindHarmToShard(draft, draft.FindShard(id)!, rules, factor, before, after))
+                .FirstOrDefault(harm => harm is not null);
     }
 
     /// <summary>Says what is lost if the workers at these addresses leave their pools; null if nothing.</summary>
@@ -47,7 +55,43 @@ internal static class PoolGuard
             }
         }
 
-        return null;
+        return draft.AllWorkers
+            .Where(worker => addresses.Contains(worker.RaftAddress))
+            .SelectMany(worker => worker.ShardIds)
+            .Select(id => draft.FindShard(id)!)
+            .Where(shard => !shard.Retiring && !shard.FormerHosts.IsEmpty)
+            .Select(FindHarmToLeft)
+            .FirstOrDefault(harm => harm is not null);
+
+        CodedMessage? FindHarmToLeft(Shard shard)
+        {
+            var rules = draft.FindCollection(shard.Collection)!.Placement;
+            var before = staying.Filter(rules);
+            var after = before.RemoveAll(worker => addresses.Contains(worker.RaftAddress));
+            return after.Length < before.Length
+                ? FindHarmToShard(draft, shard, rules, shard.ReplicationFactor, before, after)
+                : null;
+        }
+    }
+
+    // Without the capability rejoin, a worker cannot get back a shard that it has left.
+    private static CodedMessage? FindHarmToShard(
+        PlacementDraft draft,
+        Shard shard,
+        CollectionPlacement rules,
+        int factor,
+        ImmutableArray<Worker> before,
+        ImmutableArray<Worker> after)
+    {
+        if (after.Length > MaxWorkersOfSmallPool || !after.Any(IsBarred))
+        {
+            return null;
+        }
+
+        var subject = MessageCode.PoolHarmToShard.With(shard.Id, shard.Collection);
+        return FindHarm(draft, subject, rules, factor, before.RemoveAll(IsBarred), after.RemoveAll(IsBarred));
+
+        bool IsBarred(Worker worker) => !shard.IsHost(worker.Id) && ReturnRule.IsBarred(draft, shard, worker);
     }
 
     private static WorkersByPool FindStaying(PlacementDraft draft) =>

@@ -44,6 +44,16 @@ public sealed class PoolPlanningTests
     }
 
     [Fact]
+    public void WayBack_ToFormerMembersWithoutRejoin_IsRefused()
+    {
+        MoveOwn();
+
+        var back = CreateMove() with { Placement = CollectionPlacement.Default with { Pool = PoolName.Default } };
+
+        fleet.Cluster.Apply(back).Message.ToString().Should().Match("former members without 'rejoin'*only 0 workers*");
+    }
+
+    [Fact]
     public void RepairAndDrain_WaitForAWorkerOfThePool()
     {
         MoveOwn();

@@ -105,7 +105,9 @@ internal sealed class StopJudge
             return;
         }
 
-        var noticedAt = outIds.Select(id => storm.Absences.OutSince[id]).DefaultIfEmpty(storm.Now).Min()
+        // A target that is back counts as out until it has its copy, but that is no fault to notice.
+        var failedIds = outIds.Where(id => id != shard.Move?.TargetId || !Absences.IsConnected(storm.FindProcess(id)));
+        var noticedAt = failedIds.Select(id => storm.Absences.OutSince[id]).DefaultIfEmpty(storm.Now).Min()
             + StormRun.NoticeTime;
         if (voterIds.Length == SmallestSafeGroup || !voterAddedAt.TryGetValue(shard.Id, out var addedAt))
         {

@@ -212,9 +212,10 @@ internal sealed partial class StormRun
             return;
         }
 
-        // Such a worker was registered after the backup, and does not announce has_data.
+        // Such a worker was registered after the backup without has_data, or has left a move that the backup still has.
         if (storm.Cluster.Steps.Any(step => step.Fault == DriverFault.Restore)
-            && text.Contains("because its disk has the old id", StringComparison.Ordinal))
+            && (text.Contains("because its disk has the old id", StringComparison.Ordinal)
+                || text.Contains("re-add its former member", StringComparison.Ordinal)))
         {
             Allow(Excuse.OutdatedBackup);
             return;
