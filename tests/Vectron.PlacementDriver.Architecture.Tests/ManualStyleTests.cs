@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 /// <summary>Checks that the pages of the manual are short, work everywhere, and describe only the present version.</summary>
 public sealed partial class ManualStyleTests
 {
-    private const int MaxWords = 40_000;
+    private const int MaxWords = 38_000;
 
     private static readonly string[] UncountedPaths =
         ["docs/CHANGELOG.md", "docs/CONTRIBUTING.md", "docs/development/"];
