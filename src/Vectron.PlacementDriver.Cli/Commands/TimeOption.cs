@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
 /// <summary>An option whose value is a moment: a time, or how long ago it was.</summary>
-internal static class TimeOption
+internal static partial class TimeOption
 {
     // K also matches no zone, which then means UTC, as in the program's output.
     private static readonly (string[] Formats, long UnitMs)[] Forms =
@@ -18,7 +19,7 @@ internal static class TimeOption
 
     /// <summary>Creates the option.</summary>
     public static Option<string> Create(string name, string description) =>
-        new(name) { Description = description, HelpName = "time" };
+        new(name) { Description = $"{description}. A time without a zone is UTC", HelpName = "time" };
 
     /// <summary>Returns the option's moment in Unix milliseconds; 0 if it is not given.</summary>
     /// <param name="session">The session.</param>
@@ -45,6 +46,8 @@ internal static class TimeOption
             return Math.Max(1, now.ToUnixTimeMilliseconds() - (long)age.TotalMilliseconds);
         }
 
+        // RFC 3339 allows small letters and any number of decimals, of which .NET reads seven.
+        text = FurtherDecimals().Replace(text.ToUpperInvariant(), "");
         foreach (var (formats, unitMs) in Forms)
         {
             if (DateTimeOffset.TryParseExact(
@@ -68,4 +71,7 @@ internal static class TimeOption
         var hasUnit = text is [.., 's' or 'm' or 'h'];
         return hasUnit && GoDuration.TryParse(text, out var age) && age >= TimeSpan.Zero ? age : null;
     }
+
+    [GeneratedRegex(@"(?<=\.[0-9]{7})[0-9]+")]
+    private static partial Regex FurtherDecimals();
 }

@@ -64,7 +64,8 @@ internal sealed record PoolsReport(long Revision, ImmutableArray<PoolsReport.Poo
     private static string DescribeRoom(PoolRow pool) => pool switch
     {
         { HasRoomForLoss: null } => Unknown,
-        { FullestWorkerId: null } => "no replicas yet",
+        { FullestWorkerId: null, HasRoomForLoss: true } => "no replicas yet",
+        { FullestWorkerId: null } => "no: it cannot hold its collections",
         { HasRoomForLoss: false } => $"no: the others cannot take the replicas of worker {pool.FullestWorkerId}",
         _ => $"yes: without worker {pool.FullestWorkerId}, {FormatBytes(pool.DiskFreeBytesAfterLoss)} more fit",
     };

@@ -4,12 +4,14 @@ using Vectron.PlacementDriver.Planning.Restoring;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
 using Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Advice;
 
@@ -33,8 +35,9 @@ internal static class RefusalAdvice
                 $"{refusal.Message}. The rules are {FormatAsOptions(rules)}: compare them with 'vectron-pd workers'",
             CreateCollection creation
                 when refusal.Message.Code == MessageCode.TooFewWorkersForCollection && HasPools(state, creation) =>
-                $"{refusal.Message}. Its pool is '{PoolName.Of(creation.Options?.Placement.Pool)}': "
-                + "see 'vectron-pd pools'",
+                $"{refusal.Message}. {DescribePool(state, creation.Options?.Placement.Pool)}: see 'vectron-pd pools'",
+            DecommissionWorkers workers when !state.PoolMembers.IsEmpty => AppendPool(
+                state, workers.WorkerIds.Select(state.FindWorker).OfType<Worker>(), refusal.Message.ToString()),
             DrainWorker drain when state.FindWorker(drain.WorkerId) is { } worker =>
                 ExplainDrain(state, worker, refusal.Message),
             RemoveWorker removal when state.FindWorker(removal.WorkerId) is { } worker =>
@@ -68,7 +71,17 @@ internal static class RefusalAdvice
         }
 
         var reason = FindObstacleToAdvisedMoves(state, worker, refusal) ?? refusal;
-        return WarnOfIncompleteReplacements(state, worker, reason.ToString());
+        return AppendPool(state, [worker], WarnOfIncompleteReplacements(state, worker, reason.ToString()));
+    }
+
+    private static string AppendPool(PlacementSnapshot state, IEnumerable<Worker> workers, string reason) =>
+        new ReplicaAdvice(state).AppendPool(workers.SelectMany(worker => worker.ShardIds), reason).Text;
+
+    private static string DescribePool(PlacementSnapshot state, string? pool)
+    {
+        var workers = EligibleWorkers.Of(state, state.Workers.Values.Where(worker => worker.Pool == pool));
+        var eligible = Plural.Of(workers.Workers.Length, "eligible worker");
+        return $"Its pool '{PoolName.Of(pool)}' has {eligible} ({workers.ExplainIneligible()})";
     }
 
     private static string ExplainRemoval(PlacementSnapshot state, Worker worker, CodedMessage refusal)

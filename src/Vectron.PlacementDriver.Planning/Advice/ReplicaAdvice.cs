@@ -75,6 +75,19 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     internal AdviceText PrependRemedyIfUnmovable(IEnumerable<ulong> shardIds, AdviceText advice) =>
         FindUnmovable(shardIds).Any() ? PrependRemedy(shardIds, advice) : advice;
 
+    /// <summary>Like <see cref="PrependRemedyIfUnmovable"/>, and names the pool that needs the workers.</summary>
+    internal AdviceText ForNewWorkers(IEnumerable<ulong> shardIds, AdviceText advice) =>
+        AppendPool(shardIds, PrependRemedyIfUnmovable(shardIds, advice));
+
+    /// <summary>Adapts advice to add workers, which would join the default pool and not that of the shards.</summary>
+    internal AdviceText AppendPool(IEnumerable<ulong> shardIds, AdviceText advice)
+    {
+        var pools = GetActiveShards(shardIds).Select(shard => snapshot.Collections[shard.Collection].Placement.Pool);
+        return snapshot.PoolMembers.IsEmpty || pools.OfType<string>().FirstOrDefault() is not { } pool
+            ? advice
+            : advice + $". A new worker helps pool '{pool}' only after 'vectron-pd pools add {pool} WORKER'";
+    }
+
     /// <summary>Adapts advice to add workers, if a former member would help but cannot return to its shard.</summary>
     internal string AppendLimitOnReturns(IEnumerable<ulong> shardIds, string advice) =>
         GetActiveShards(shardIds).Any(HasBarredWorker) ? $"{advice}; {ReturnNeedsRejoin}" : advice;

@@ -32,6 +32,11 @@ public static class ShardExplainer
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
         sentences.Add(DescribeShard(snapshot, shard));
+        if (snapshot.FindCollection(shard.Collection)?.Placement.Pool is { } pool)
+        {
+            sentences.Add($"Its replicas go only to workers of pool '{pool}'.");
+        }
+
         if (!shard.PlacementReason.IsEmpty)
         {
             sentences.Add($"Initial placement: {shard.PlacementReason}.");

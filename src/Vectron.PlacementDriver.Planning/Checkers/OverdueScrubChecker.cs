@@ -7,7 +7,7 @@ using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Checkers;
 
-/// <summary>Reports shards that can lose vectors unnoticed, and have had no clean scrub for two days.</summary>
+/// <summary>Reports written shards with several copies that have had no clean scrub for two days.</summary>
 internal sealed class OverdueScrubChecker : ShardChecker
 {
     public override CheckDefinition Definition => Checks.ScrubOverdue;
@@ -23,7 +23,7 @@ internal sealed class OverdueScrubChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} had no clean scrub for two days, "
-            + "and workers without full_snapshots can miss writes unnoticed",
+            + "so damaged copies are neither found nor repaired",
         GetAdvice(context.Snapshot, shardIds));
 
     private static AdviceText GetAdvice(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)

@@ -55,7 +55,7 @@ internal sealed class RestrictiveRuleChecker : ClusterChecker
                     Severity.Error,
                     $"collection {QuotedText.Whole(collection.Name)} cannot be repaired: {problem}",
                     "correct the rules with 'vectron-pd placement set', or "
-                        + context.Advice.PrependRemedyIfUnmovable(
+                        + context.Advice.ForNewWorkers(
                             collection.Routes.ShardIds, "add workers that satisfy them"));
             }
         }

@@ -44,7 +44,7 @@ internal sealed class SpareChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} {context.Advice.DescribeNoSpare(shardIds)}",
-        context.Advice.PrependRemedy(shardIds, Advise(context, shardIds)));
+        context.Advice.AppendPool(shardIds, context.Advice.PrependRemedy(shardIds, Advise(context, shardIds))));
 
     private static string Advise(HealthContext context, IReadOnlyList<ulong> shardIds) =>
         shardIds.All(id => ReturnRule.CanAllReplicasReturn(context.Snapshot, context.Snapshot.Shards[id]))

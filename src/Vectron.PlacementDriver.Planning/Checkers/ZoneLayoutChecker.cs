@@ -84,7 +84,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
             + "so the small zone may get far more replicas per worker";
         var namesToCheck = hasRegions ? "the zone and its region" : "the zone";
         var advice = $"check the spelling of {namesToCheck}, or "
-            + context.Advice.PrependRemedyIfUnmovable(context.Snapshot.Shards.Keys, "add workers to it");
+            + context.Advice.ForNewWorkers(pool.ShardIds, "add workers to it");
         return new Violation(Severity.Warning, problem, advice);
     }
 

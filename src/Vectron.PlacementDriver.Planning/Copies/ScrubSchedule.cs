@@ -41,10 +41,9 @@ public static class ScrubSchedule
         return snapshot.ClockUnixMs - sinceUnixMs;
     }
 
-    /// <summary>Whether only regular scrubs can show that a replica has missed writes.</summary>
+    /// <summary>Whether a shard has copies that can differ. With any worker, only a scrub shows that.</summary>
     internal static bool NeedsRegularScrubs(PlacementSnapshot snapshot, Shard shard) =>
         shard is { Bootstrapped: true, Replicas.Length: > 1 }
-        && snapshot.GetReplicas(shard).Any(static replica => replica.Worker is { HasFullSnapshots: false })
         && !ShardContents.WasNeverWritten(snapshot, shard);
 
     private static IEnumerable<DueShard> FindAllDue(PlacementSnapshot snapshot, long nowUnixMs, Predicate<Shard>? skips)

@@ -10,7 +10,8 @@ namespace Vectron.PlacementDriver.Planning.Histories;
 /// <summary>Words an event. The stored message of an outage has only counts, so this puts the names into it.</summary>
 public static class EventText
 {
-    private const int MaxNames = 10;
+    /// <summary>The most collections that the text of an outage names.</summary>
+    public const int MaxNames = 10;
 
     /// <summary>The name of a subject, as filters and scripts spell it.</summary>
     public static string NameSubject(HistorySubject subject) => subject.ToString().ToLowerInvariant();
@@ -24,7 +25,7 @@ public static class EventText
     {
         if (entry is not { Subject: HistorySubject.Outage, Text.Code: { } code })
         {
-            return entry.Text.ToString();
+            return entry.Text.ToString() + entry.Remark;
         }
 
         if (entry.Outages is not { IsEmpty: false } outages)
@@ -33,12 +34,17 @@ public static class EventText
         }
 
         var collections = CollectionNames.Format(outages.Select(outage => outage.Name), outages.Length, MaxNames);
-        return code.With(collections, FormatWorkers(outages), FormatLengths(outages, entry.UnixMs)).ToString();
+        var workers = entry.Place is { } place ? $"{FormatWorkers(outages)} {place}" : FormatWorkers(outages);
+        var lengths = FormatLengths(outages, entry.UnixMs);
+        var isDatedBack = code == MessageCode.MajorityLost || code == MessageCode.LastRouteLost;
+        var hasBegunEarlier = isDatedBack && outages.All(outage => entry.UnixMs - outage.SinceUnixMs >= 1_000);
+        var text = code.With(collections, workers, lengths).ToString();
+        return hasBegunEarlier ? $"{text}; the outage began {lengths} earlier" : text;
     }
 
     /// <summary>Like <see cref="Of"/>, but a quoted name is not shortened. The caller escapes the text.</summary>
     public static string WithWholeNames(HistoryEntry entry) =>
-        entry.Subject == HistorySubject.Outage ? Of(entry) : entry.Text.ToStringWithWholeNames();
+        entry.Subject == HistorySubject.Outage ? Of(entry) : entry.Text.ToStringWithWholeNames() + entry.Remark;
 
     /// <summary>Says for how long a collection has been out; empty if it has no open outage.</summary>
     public static string DescribeOpenOutage(PlacementSnapshot state, string collection, long nowUnixMs) =>

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Messages;
 
 namespace Vectron.PlacementDriver.Planning.Histories;
 
@@ -14,6 +16,9 @@ public sealed record HistoryQuery
 
     /// <summary>The collection that the event concerns.</summary>
     public string Collection { get; init; } = "";
+
+    /// <summary>Whether <see cref="Collection"/> may be a part of the name, in any case.</summary>
+    public bool IsPartOfName { get; init; }
 
     /// <summary>The subject of the event.</summary>
     public HistorySubject? Subject { get; init; }
@@ -34,14 +39,20 @@ public sealed record HistoryQuery
     /// Returns the matching events, newest first. An outage's entry keeps only the collections that match. A query
     /// for outages also finds those that span its time range, and so have no entry within it.
     /// </summary>
-    public IEnumerable<HistoryEntry> Run(PlacementSnapshot state) =>
-        FindInRange(state).Where(MatchesCaller).Select(Narrow).OfType<HistoryEntry>();
+    public IEnumerable<HistoryEntry> Run(PlacementSnapshot state)
+    {
+        var collectionOfShard = ShardId == 0 ? null : FindCollectionOfShard(state);
+        var entries = FindInRange(state).Where(MatchesCaller).Select(entry => entry.Outages is { } outages
+            ? NarrowOutages(entry, outages, collectionOfShard)
+            : Match(entry, state));
+        return entries.OfType<HistoryEntry>();
+    }
 
     /// <summary>Finds the newest outage that might match, but cannot say so because its names were dropped.</summary>
     public HistoryEntry? FindNamelessOutage(PlacementSnapshot state)
     {
-        var needsNames = WorkerId is not null || Collection.Length > 0;
-        if (!needsNames || ShardId != 0 || By.Length > 0)
+        var needsNames = WorkerId is not null || Collection.Length > 0 || ShardId != 0;
+        if (!needsNames || By.Length > 0)
         {
             return null;
         }
@@ -72,37 +83,53 @@ public sealed record HistoryQuery
 
         var spanning = outages.RemoveAll(outage => EventText.EndsOutage(entry)
             ? !Overlaps(outage.SinceUnixMs, entry.UnixMs)
-            : !IsOpen(outage, state) || !Overlaps(entry.UnixMs, long.MaxValue));
+            : !IsOpen(outage, state) || !Overlaps(GetFirstMoment(entry, outage), long.MaxValue));
         return spanning.IsEmpty ? null : entry with { Outages = spanning };
     }
+
+    // Only an entry that may begin an outage stands for the time before it was written.
+    private static long GetFirstMoment(HistoryEntry entry, CollectionOutage outage) =>
+        entry.Text.Code is MessageCode.MajorityLost or MessageCode.LastRouteLost ? outage.SinceUnixMs : entry.UnixMs;
 
     private static bool IsOpen(CollectionOutage outage, PlacementSnapshot state) =>
         state.OpenOutages.GetValueOrDefault(outage.Name)?.SinceUnixMs == outage.SinceUnixMs;
 
     private bool MatchesCaller(HistoryEntry entry) => (entry.By ?? "").Contains(By, StringComparison.OrdinalIgnoreCase);
 
-    // Returns null if the entry does not match.
-    private HistoryEntry? Narrow(HistoryEntry entry)
+    // A shard that is gone is still named in the history.
+    private string? FindCollectionOfShard(PlacementSnapshot state) => state.FindShard(ShardId)?.Collection
+        ?? MergedHistory.NewestFirst(state)
+            .FirstOrDefault(entry => entry.Collection.Length > 0 && EventSubjects.ConcernsShard(entry, ShardId))
+            ?.Collection;
+
+    private HistoryEntry? NarrowOutages(
+        HistoryEntry entry, ImmutableArray<CollectionOutage> outages, string? collectionOfShard)
     {
-        if (ShardId != 0 && entry.ShardId != ShardId)
+        var matching = outages.RemoveAll(outage => !MatchesName(outage.Name)
+            || (WorkerId is { } id && !outage.WorkerIds.Contains(id))
+            || (ShardId != 0 && !HasShard(outage, collectionOfShard)));
+        return matching.IsEmpty ? null : entry with { Outages = matching };
+    }
+
+    private bool HasShard(CollectionOutage outage, string? collectionOfShard) =>
+        outage.ShardIds?.Contains(ShardId) == true || (outage.Name == collectionOfShard && outage.MayConcern(ShardId));
+
+    private HistoryEntry? Match(HistoryEntry entry, PlacementSnapshot state)
+    {
+        var matchesCollection = MatchesName(entry.Collection) || EventSubjects.FindScrubbedShards(entry)
+            .Any(id => state.FindShard(id) is { } shard && MatchesName(shard.Collection));
+        if (!matchesCollection
+            || (WorkerId is { } workerId && !EventSubjects.ConcernsWorker(entry, workerId))
+            || (ShardId != 0 && !EventSubjects.ConcernsShard(entry, ShardId)))
         {
             return null;
         }
 
-        if (WorkerId is null && Collection.Length == 0)
-        {
-            return entry;
-        }
-
-        if (entry.Outages is not { } outages)
-        {
-            return (WorkerId is null || entry.WorkerId == WorkerId) && MatchesName(entry.Collection) ? entry : null;
-        }
-
-        var matching = outages.RemoveAll(
-            outage => !MatchesName(outage.Name) || (WorkerId is { } id && !outage.WorkerIds.Contains(id)));
-        return matching.IsEmpty ? null : entry with { Outages = matching };
+        return EventSubjects.CreatesShard(entry, ShardId) && state.FindShard(ShardId) is { } created
+            ? entry with { Remark = $"; shard {ShardId} began on {Wording.FormatWorkers(created.BootstrapMembers)}" }
+            : entry;
     }
 
-    private bool MatchesName(string name) => Collection.Length == 0 || name == Collection;
+    private bool MatchesName(string name) => Collection.Length == 0
+        || (IsPartOfName ? name.Contains(Collection, StringComparison.OrdinalIgnoreCase) : name == Collection);
 }

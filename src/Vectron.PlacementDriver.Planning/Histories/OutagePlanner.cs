@@ -3,7 +3,9 @@ using Vectron.PlacementDriver.Planning.Checkers;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
 using Vectron.PlacementDriver.StateMachine.History;
+using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.Planning.Histories;
 
@@ -14,6 +16,7 @@ public static class OutagePlanner
     public static ImmutableArray<RecordOutage> Plan(PlacementSnapshot state)
     {
         var failures = FindFailures(state);
+        var lastEnds = new Lazy<LastOutageEnds>(() => new(state));
         var changes = new List<(OutageChange Change, AffectedCollection Collection)>();
         foreach (var name in failures.Keys.Union(state.OpenOutages.Keys, StringComparer.Ordinal))
         {
@@ -21,7 +24,17 @@ public static class OutagePlanner
             if (FindChange(state, state.OpenOutages.GetValueOrDefault(name), failure) is { } change)
             {
                 var workerIds = failure?.WorkerIds.Take(CollectionOutage.MaxWorkers) ?? [];
-                changes.Add((change, new AffectedCollection(name, [.. workerIds])));
+                var collection = new AffectedCollection(name, [.. workerIds]);
+                if (failure is not null && state.FeatureLevel >= Level14.DetailedHistory)
+                {
+                    collection = collection with
+                    {
+                        SinceUnixMs = Math.Max(failure.SinceUnixMs, lastEnds.Value.Of(name)),
+                        ShardIds = [.. failure.ShardIds.Take(CollectionOutage.MaxShards)],
+                    };
+                }
+
+                changes.Add((change, collection));
             }
         }
 
@@ -49,9 +62,22 @@ public static class OutagePlanner
             failure.ReadsFail |= MajorityChecker.FailsReads(tally);
             var missing = state.GetReplicas(shard).Where(replica => !replica.IsLive);
             failure.WorkerIds.UnionWith(missing.Select(replica => replica.WorkerId));
+            failure.ShardIds.Add(shard.Id);
+            failure.SinceUnixMs = Math.Min(failure.SinceUnixMs, FindLossOfMajority(state, shard));
         }
 
         return failures;
+    }
+
+    // The last heartbeat of the silent worker whose loss cost the majority, or else now.
+    private static long FindLossOfMajority(PlacementSnapshot state, Shard shard)
+    {
+        var silent = shard.Replicas.Select(id => state.Workers[id]).Where(worker => !worker.Healthy);
+        var lossTimes = silent.Select(worker => worker.LastHeartbeatUnixMs).Order();
+        return lossTimes.FirstOrDefault(
+            unixMs => !state.IsMajority(
+                shard, replica => replica.Worker is { Healthy: true } || replica.Worker?.LastHeartbeatUnixMs > unixMs),
+            state.ClockUnixMs);
     }
 
     private static OutageChange? FindChange(PlacementSnapshot state, CollectionOutage? recorded, Failure? failure)
@@ -105,6 +131,10 @@ public static class OutagePlanner
     {
         public bool ReadsFail { get; set; }
 
+        public long SinceUnixMs { get; set; } = long.MaxValue;
+
         public SortedSet<ulong> WorkerIds { get; } = [];
+
+        public SortedSet<ulong> ShardIds { get; } = [];
     }
 }

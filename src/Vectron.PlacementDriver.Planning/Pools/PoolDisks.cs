@@ -1,6 +1,8 @@
 using Vectron.PlacementDriver.Health.Advice;
 using Vectron.PlacementDriver.StateMachine.Moves;
+using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
+using Vectron.PlacementDriver.StateMachine.Pools;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -11,7 +13,9 @@ namespace Vectron.PlacementDriver.Planning.Pools;
 /// <param name="LimitBytes">What may be used before the high-water mark.</param>
 /// <param name="FreeBytes">What more fits below that mark.</param>
 /// <param name="FullestWorkerId">The worker whose replicas take the most; 0 if none has any.</param>
-/// <param name="FreeBytesAfterLoss">What more fits once the others hold those replicas; null if they cannot.</param>
+/// <param name="FreeBytesAfterLoss">
+/// What more fits once the others hold those replicas, and any that are missing now; null if they cannot.
+/// </param>
 public sealed record PoolDisks(
     long UsedBytes, long LimitBytes, long FreeBytes, ulong FullestWorkerId, long? FreeBytesAfterLoss)
 {
@@ -30,9 +34,10 @@ public sealed record PoolDisks(
         var used = Array.ConvertAll(workers, worker => GetBytes(worker, worker.Load.DiskMilliPercent));
         var free = Array.ConvertAll(workers, worker => GetBytes(worker, mark - worker.Load.DiskMilliPercent));
         var limit = Sum(workers.Select(worker => GetBytes(worker, mark)));
-        var fullest = workers.Where(worker => !worker.Shards.IsEmpty).MaxBy(worker => GetReplicaBytes(context, worker));
-        var freeAfterLoss = fullest is null ? Sum(free) : PlaceReplicasOf(context, fullest, workers, [.. free]);
-        return new PoolDisks(Sum(used), limit, Sum(free), fullest?.Id ?? 0, freeAfterLoss);
+        Shard[] shards = [.. pool.ShardIds.Select(id => context.State.FindShard(id)!)];
+        var fullestId = FindFullestId(context.State, workers, shards);
+        var freeAfterLoss = PlaceMissingReplicas(context, shards, workers, [.. free], lostId: fullestId);
+        return new PoolDisks(Sum(used), limit, Sum(free), fullestId, freeAfterLoss);
     }
 
     // A usage of 0 usually means that none was sent, but it is true of an empty disk.
@@ -47,43 +52,54 @@ public sealed record PoolDisks(
     private static long Sum(IEnumerable<long> bytes) =>
         bytes.Aggregate(0L, (sum, each) => sum + Math.Min(each, long.MaxValue - sum));
 
-    private static long GetReplicaBytes(PlacementContext context, Worker worker) =>
-        Sum(ListReplicas(context, worker).Select(replica => replica.Bytes));
-
-    private static IEnumerable<(Shard Shard, long Bytes)> ListReplicas(PlacementContext context, Worker worker) =>
-        worker.ShardIds.Select(id => context.State.FindShard(id)!)
-            .Where(shard => !shard.Retiring)
-            .Select(shard => (shard, context.InFlight.Disks.GetPlausibleBytes(shard)));
-
-    // Gives each replica, the largest first, to the emptiest worker that may take it.
-    private static long? PlaceReplicasOf(PlacementContext context, Worker lost, Worker[] workers, long[] free)
+    // Replicas of other pools' collections do not count, because they are repaired there.
+    private static ulong FindFullestId(IPlacementState state, Worker[] workers, Shard[] shards)
     {
-        var lostIndex = Array.IndexOf(workers, lost);
-        free[lostIndex] = 0;
-        foreach (var (shard, bytes) in ListReplicas(context, lost).OrderByDescending(replica => replica.Bytes))
+        var index = new WorkerIndex(workers);
+        var held = new (double Bytes, int Replicas)[workers.Length];
+        foreach (var shard in shards)
         {
-            // A replica of another pool's collection would be repaired there.
-            var rules = context.GetRules(shard);
-            if (rules.Pool != lost.Pool)
+            var bytes = ReplicaSize.GetReportedBytes(state, shard);
+            foreach (var position in shard.Replicas.Select(index.IndexOf).Where(position => position >= 0))
             {
-                continue;
+                held[position] = (held[position].Bytes + bytes, held[position].Replicas + 1);
             }
+        }
 
-            var target = Enumerable.Range(0, workers.Length)
-                .Where(index => rules.Allows(workers[index]) && MayJoin(context.State, shard, workers[index]))
-                .DefaultIfEmpty(lostIndex)
-                .MaxBy(index => free[index]);
-            if (free[target] <= bytes)
+        var fullest = Array.IndexOf(held, held.Max());
+        return held[fullest].Replicas > 0 ? workers[fullest].Id : 0;
+    }
+
+    // Gives each replica that the pool would lack, the largest first, to the emptiest worker that may take it.
+    private static long? PlaceMissingReplicas(
+        PlacementContext context, Shard[] shards, Worker[] workers, long[] free, ulong lostId)
+    {
+        int[] others = [.. Enumerable.Range(0, workers.Length).Where(position => workers[position].Id != lostId)];
+        var otherIds = new WorkerIndex([.. others.Select(position => workers[position])]);
+        var missing = shards
+            .Select(shard => (Shard: shard, Count: shard.ReplicationFactor - shard.Replicas.Count(otherIds.Contains)))
+            .Where(each => each.Count > 0)
+            .Select(each => (each.Shard, each.Count, Bytes: context.InFlight.Disks.GetPlausibleBytes(each.Shard)));
+        foreach (var (shard, count, bytes) in missing.OrderByDescending(each => each.Bytes))
+        {
+            var targets = others
+                .Where(position => free[position] > bytes && MayJoin(context, shard, workers[position]))
+                .OrderByDescending(position => free[position])
+                .Take(count)
+                .ToArray();
+            if (targets.Length < count)
             {
                 return null;
             }
 
-            free[target] -= bytes;
+            Array.ForEach(targets, position => free[position] -= bytes);
         }
 
-        return Sum(free);
+        return Sum(others.Select(position => free[position]));
     }
 
-    private static bool MayJoin(IPlacementState state, Shard shard, Worker worker) =>
-        !shard.IsHost(worker.Id) && !ReturnRule.IsBarred(state, shard, worker);
+    private static bool MayJoin(PlacementContext context, Shard shard, Worker worker) =>
+        !shard.Replicas.Contains(worker.Id)
+        && context.GetRules(shard).Allows(worker)
+        && (shard.IsHost(worker.Id) || !PoolGuard.LacksCapability(context.State, shard, worker));
 }

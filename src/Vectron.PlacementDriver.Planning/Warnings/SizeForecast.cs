@@ -20,6 +20,9 @@ public sealed record SizeForecast(ImmutableArray<SizeForecast.Row> Workers, Immu
     // One zone's workers are far fuller than another's from this ratio on.
     private const double FarApart = 1.5;
 
+    // A smaller difference between two workers is not worth a warning.
+    private const long MinGapBytes = 64 * 1024 * 1024;
+
     private static readonly SpreadDecider Spread = new();
 
     /// <summary>Predicts a drain, a decommission or a change of pools. Balancing may even out the result later.</summary>
@@ -41,7 +44,8 @@ public sealed record SizeForecast(ImmutableArray<SizeForecast.Row> Workers, Immu
         var rows = pools.SelectMany(pool => pool.Workers, (pool, worker) =>
             new Row(worker.Id, pool.Name, SumBytes(sizes, before.Workers[worker.Id]), SumBytes(sizes, worker)));
         var context = new PlacementContext(predicted, enforcesMoveLimits: false);
-        return new([.. rows], [.. pools.Select(pool => WarnOfZones(context, sizes, pool)).OfType<string>()]);
+        var changed = pools.Where(pool => pool.Workers.Any(each => each.Shards != before.Workers[each.Id].Shards));
+        return new([.. rows], [.. changed.Select(pool => WarnOfZones(context, sizes, pool)).OfType<string>()]);
     }
 
     private static ImmutableSortedSet<ulong> FindAffectedShards(PlacementSnapshot before, PlacementSnapshot after)
@@ -78,7 +82,10 @@ public sealed record SizeForecast(ImmutableArray<SizeForecast.Row> Workers, Immu
         var target = light.Workers.MinBy(worker => SumBytes(sizes, worker))!;
         var shards = source.ShardIds.Select(id => context.State.FindShard(id)!).Where(HealthContext.ShouldCheck);
         var movable = shards.Where(shard => !shard.IsHost(target.Id)).ToArray();
-        if (movable.Length == 0 || Array.Exists(movable, shard => KeepsSpread(context, shard, source, target)))
+
+        // No further worker could share the load of a single replica.
+        var isWorthIt = source.Shards.Count > 1 && SumBytes(sizes, source) - SumBytes(sizes, target) >= MinGapBytes;
+        if (!isWorthIt || movable.Length == 0 || movable.Any(shard => KeepsSpread(context, shard, source, target)))
         {
             return null;
         }

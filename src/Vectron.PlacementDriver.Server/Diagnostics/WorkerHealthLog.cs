@@ -45,7 +45,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     public static string ExplainHealth(Worker worker, long nowUnixMs) => HealthOf.Worker(worker) switch
     {
         WorkerHealth.Silent or WorkerHealth.Down => ExplainSilence(worker, nowUnixMs),
-        WorkerHealth.Retired => "its disk was lost or replaced",
+        WorkerHealth.Retired => "its disk was lost, replaced or decommissioned",
         WorkerHealth.Impaired => ExplainImpairment(worker),
         _ => "",
     };
@@ -95,6 +95,12 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
         // A retired worker without replicas leaves the worker list at once, so its retirement can be seen only among
         // the absent workers.
         var absentWorker = state.AbsentWorkers.GetValueOrDefault(previous.Id)?.Worker;
+        if (previous.IsDraining || absentWorker is { IsDraining: true })
+        {
+            // Only an empty worker leaves the list, perhaps before its drain was seen to end.
+            LogDrain(previous, previous);
+        }
+
         if (absentWorker is { IsRetired: true })
         {
             LogChanges(previous, absentWorker, state);
@@ -108,13 +114,16 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     {
         LogHealthOrSuspicionChange(previous, worker, state);
         WarnIfNewlyUnstable(previous, worker, state.ClockUnixMs);
-        LogIfDrained(previous, worker);
+        if (worker.IsDrained)
+        {
+            LogDrain(previous, worker);
+        }
     }
 
-    private void LogIfDrained(Worker? previous, Worker worker)
+    private void LogDrain(Worker? previous, Worker worker)
     {
         var isNews = previous is { IsRetired: false, IsDrained: false };
-        if (worker.IsDrained && isNews && quotas.TryReserveLine(DrainedStatus, new object()))
+        if (isNews && quotas.TryReserveLine(DrainedStatus, new object()))
         {
             Log.WorkerDrained(logger, worker.Id, worker.GrpcAddress);
         }

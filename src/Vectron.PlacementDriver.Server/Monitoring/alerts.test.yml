@@ -572,7 +572,7 @@ tests:
           - exp_labels: {severity: warning, job: vectron-pd}
             exp_annotations:
               summary: "16 shards of vectron-pd have had no clean scrub for two days"
-              description: "Their workers can miss writes unnoticed. Check that vectron-pd scrub --all --follow runs, and read its output."
+              description: "Their damaged copies are neither found nor repaired. Check that vectron-pd scrub --all --follow runs, and read its output."
               runbook_url: docs/reference/alerts.md#vectronscruboverdue
 
   - name: a state that nears the nodes' memory, until collections are deleted

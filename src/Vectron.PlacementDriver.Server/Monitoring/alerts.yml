@@ -225,7 +225,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} shards of {{ $labels.job }} have had no clean scrub for two days"
-          description: "Their workers can miss writes unnoticed. Check that vectron-pd scrub --all --follow runs, and read its output."
+          description: "Their damaged copies are neither found nor repaired. Check that vectron-pd scrub --all --follow runs, and read its output."
           runbook_url: docs/reference/alerts.md#vectronscruboverdue
 
       - alert: VectronLimitNear

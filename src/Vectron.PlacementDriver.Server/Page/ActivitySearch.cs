@@ -21,11 +21,12 @@ internal sealed record ActivitySearch(HistoryQuery Query, string Text, string Ki
     /// <exception cref="Grpc.Core.RpcException">A parameter is invalid.</exception>
     public static ActivitySearch Parse(IQueryCollection parameters)
     {
+        var isWholeName = Read("whole").Length > 0;
         var request = new GetHistoryRequest
         {
             WorkerId = Read("worker"),
             ShardId = (ulong)ParseNumber("shard", Read("shard")),
-            Collection = Read("collection"),
+            Collection = isWholeName ? Read("collection") : Read("collection").Trim(),
             Subject = Read("subject"),
             By = Read("by"),
             SinceUnixMs = ParseNumber("since", Read("since")),
@@ -34,7 +35,8 @@ internal sealed record ActivitySearch(HistoryQuery Query, string Text, string Ki
         var (revision, skipped) = Read("from").Split('-', 2) is [var first, var second]
             ? (ParseNumber("from", first), ParseNumber("from", second))
             : (long.MaxValue, 0);
-        return new ActivitySearch(HistoryFilter.Of(request).Query, Read("find"), Read("kind"), revision, skipped);
+        var query = HistoryFilter.Of(request).Query with { IsPartOfName = !isWholeName };
+        return new ActivitySearch(query, Read("find").Trim(), Read("kind"), revision, skipped);
 
         string Read(string name)
         {
@@ -53,7 +55,7 @@ internal sealed record ActivitySearch(HistoryQuery Query, string Text, string Ki
             .Take(PageHistory.MaxEvents + 1)
             .ToList();
         return new PageActivity(
-            [.. found.Take(PageHistory.MaxEvents).Select(PageEvent.Of)],
+            [.. found.Take(PageHistory.MaxEvents).Select(KeepFoundNames).Select(PageEvent.Of)],
             FindOlder(found),
             CompleteSince: state.History.Entries.FirstOrDefault()?.UnixMs ?? 0,
             LastingSince: state.LastingHistory.Entries.FirstOrDefault()?.UnixMs ?? 0,
@@ -99,6 +101,12 @@ internal sealed record ActivitySearch(HistoryQuery Query, string Text, string Ki
             || HasText(EventText.WithWholeNames(entry))
             || (entry.Outages ?? []).Any(outage => HasText(outage.Name));
     }
+
+    // The text of an outage has room for only a few names, which must be those that were searched for.
+    private HistoryEntry KeepFoundNames(HistoryEntry entry) =>
+        entry.Outages?.RemoveAll(outage => !HasText(outage.Name)) is { IsEmpty: false } found
+            ? entry with { Outages = found }
+            : entry;
 
     private bool HasText(string text) => text.Contains(Text, StringComparison.OrdinalIgnoreCase);
 }

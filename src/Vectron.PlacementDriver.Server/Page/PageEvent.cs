@@ -14,11 +14,21 @@ internal sealed record PageEvent(long Revision, long At, string Kind, string Tex
     /// <summary>The id of the shard or worker, or else the name of the collection, that the event links to.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>All collections of an outage whose text names only some; otherwise null.</summary>
+    public IReadOnlyList<string>? Collections { get; init; }
+
+    /// <summary>The shards that the event has put in the place of another; null for none.</summary>
+    public IReadOnlyList<ulong>? Successors { get; init; }
+
     /// <summary>Describes an entry of the history.</summary>
     public static PageEvent Of(HistoryEntry entry) =>
         new(entry.Revision, entry.UnixMs, EventText.NameSubject(entry.Subject), EventText.WithWholeNames(entry),
             entry.By)
         {
+            Collections = entry.Outages is { Length: > EventText.MaxNames } outages
+                ? [.. outages.Select(outage => outage.Name)]
+                : null,
+            Successors = EventSubjects.FindSuccessors(entry).ToArray() is [_, ..] ids ? ids : null,
             Subject = entry switch
             {
                 { Subject: HistorySubject.Move, ShardId: not 0 } => $"{entry.ShardId}",

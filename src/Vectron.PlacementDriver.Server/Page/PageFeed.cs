@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Server.Defences.LargeReads;
 using Vectron.PlacementDriver.Server.Diagnostics;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
+using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -21,6 +22,7 @@ internal sealed class PageFeed(
     MemberMonitor members,
     HealthReportCache healthReports,
     LargeReadMiddleware largeReads,
+    PlacementDriverOptions options,
     TimeProvider time,
     IHostApplicationLifetime lifetime)
 {
@@ -141,9 +143,12 @@ internal sealed class PageFeed(
         await output.FlushAsync(cancellationToken);
     }
 
-    private static PageNode DescribeNode(RaftNodeStatus status) => new(
+    private PageNode DescribeNode(RaftNodeStatus status) => new(
         status.NodeId, RoleName.Of(status.Role), status.Term, status.LeaderNodeId, status.LastIndex, status.CommitIndex,
-        status.AppliedIndex, status.WaitingFor, ProgramVersion.Text);
+        status.AppliedIndex, status.WaitingFor, ProgramVersion.Text)
+    {
+        StaleRoutesMs = (long)options.StaleRoutes.TotalMilliseconds,
+    };
 
     // What one browser has been sent so far.
     private sealed class FeedPosition

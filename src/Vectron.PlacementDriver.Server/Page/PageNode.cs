@@ -19,4 +19,8 @@ internal sealed record PageNode(
     long CommitIndex,
     long AppliedIndex,
     string WaitingFor,
-    string Version);
+    string Version)
+{
+    /// <summary>For how long the node gives stale routes without a leader, in milliseconds.</summary>
+    public long StaleRoutesMs { get; init; }
+}

@@ -16,6 +16,7 @@ internal static class SchedulingSetup
         .AddSingleton<IScheduledTask, LivenessMonitor>()
         .AddSingleton<IScheduledTask, HungReplicaMonitor>()
         .AddSingleton<IScheduledTask, LeaderAnnouncement>()
+        .AddSingleton<IScheduledTask, MemberAnnouncement>()
         .AddSingleton<IScheduledTask, OutageMonitor>()
         .AddSingleton<IScheduledTask, CountMonitor>()
         .AddSingleton<IScheduledTask, MoveScheduler>()

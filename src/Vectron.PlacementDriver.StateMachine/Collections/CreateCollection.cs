@@ -260,10 +260,10 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             Routes = RouteTable.Create(routes),
             CreatedUnixMs = draft.ClockUnixMs,
         });
-        draft.AddHistoryEntry(
-            HistorySubject.Collection,
-            MessageCode.CollectionCreated.With(Name, ranges.Length, routes[0].ShardId, routes[^1].ShardId),
-            collection: Name);
+        var creation = routes is [var only] && draft.FeatureLevel >= Level14.DetailedHistory
+            ? MessageCode.CollectionCreatedWithOneShard.With(Name, only.ShardId)
+            : MessageCode.CollectionCreated.With(Name, ranges.Length, routes[0].ShardId, routes[^1].ShardId);
+        draft.AddHistoryEntry(HistorySubject.Collection, creation, collection: Name);
         if (placement.Pool is { } pool)
         {
             var message = MessageCode.CollectionBeganInPool.With(Name, pool);

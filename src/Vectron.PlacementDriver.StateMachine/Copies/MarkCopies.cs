@@ -79,8 +79,7 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
 
         if (markedShardIds.Count > 0)
         {
-            var message = MessageCode.CopiesMarked.With(WorkerId, markedShardIds.Count, markedShardIds[0]);
-            draft.AddHistoryEntry(HistorySubject.Worker, message, WorkerId);
+            draft.AddCopyEntry(MessageCode.CopiesMarked, WorkerId, markedShardIds);
         }
 
         return CommandOutcome.Accepted((ulong)markedShardIds.Count);

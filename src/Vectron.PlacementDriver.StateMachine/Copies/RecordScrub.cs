@@ -212,9 +212,8 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         foreach (var group in groups)
         {
             var (workerId, code) = group.Key;
-            var message = code.With(workerId, group.Count(), group.First().ShardId);
             var isHarmless = code == MessageCode.IndexGoodAgain;
-            draft.AddHistoryEntry(HistorySubject.Worker, message, workerId, isHarmless: isHarmless);
+            draft.AddCopyEntry(code, workerId, [.. group.Select(each => each.ShardId)], isHarmless);
         }
     }
 

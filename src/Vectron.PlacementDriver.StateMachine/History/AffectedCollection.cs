@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Vectron.PlacementDriver.StateMachine.Upgrades;
 
 namespace Vectron.PlacementDriver.StateMachine.History;
 
@@ -12,7 +13,17 @@ public sealed record AffectedCollection(string Name, ImmutableArray<ulong> Worke
 {
     private const int FixedBytes = 28;
     private const int BytesPerId = 11;
+    private const int BytesOfDetails = 42;
+
+    /// <summary>When an outage that is not on record began; null for now.</summary>
+    [SinceLevel(Level14.DetailedHistory)]
+    public long? SinceUnixMs { get; init; }
+
+    /// <inheritdoc cref="CollectionOutage.ShardIds"/>
+    [SinceLevel(Level14.DetailedHistory)]
+    public ImmutableArray<ulong>? ShardIds { get; init; }
 
     /// <summary>The size in a log entry, if the name needs no escapes.</summary>
-    internal int CountBytes() => FixedBytes + Encoding.UTF8.GetByteCount(Name) + (BytesPerId * WorkerIds.Length);
+    internal int CountBytes() => FixedBytes + Encoding.UTF8.GetByteCount(Name) + (BytesPerId * WorkerIds.Length)
+        + (ShardIds is { } ids ? BytesOfDetails + (BytesPerId * ids.Length) : 0);
 }

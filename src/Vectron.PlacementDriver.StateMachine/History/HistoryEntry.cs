@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 
@@ -26,6 +27,18 @@ public sealed record HistoryEntry(
     /// </summary>
     [SinceLevel(Level13.LastingHistory)]
     public ImmutableArray<CollectionOutage>? Outages { get; init; }
+
+    /// <summary>Where all workers of an outage are, such as "in zone 'a'"; null if they share no place.</summary>
+    [SinceLevel(Level14.DetailedHistory)]
+    public string? Place { get; init; }
+
+    /// <summary>The first shards that a worker's event counts, if it counts several; otherwise null.</summary>
+    [SinceLevel(Level14.DetailedHistory)]
+    public ImmutableArray<ulong>? ShardIds { get; init; }
+
+    /// <summary>What a query adds to the text from the present state. It is not stored.</summary>
+    [JsonIgnore]
+    public string Remark { get; init; } = "";
 
     /// <summary>
     /// Returns the kind of change that the entry records, such as "collection-deleted". Empty for the driver's routine,

@@ -20,6 +20,8 @@ internal static class HistoryEntrySize
 
     public static long Of(HistoryEntry entry) =>
         Math.Max(MinBytes, BytesPerEntry + Of(entry.Collection) + Of(entry.By ?? "") + Of(entry.Text))
+        + Of(entry.Place ?? "")
+        + (sizeof(ulong) * (entry.ShardIds?.Length ?? 0))
         + OutageNames.EstimateBytes(entry);
 
     private static long Of(string text) => text.Length == 0 ? 0 : BytesPerText + (sizeof(char) * text.Length);

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.StateMachine.History;
 
-/// <summary>What an operator did to one of the driver's nodes. Persisted by name: never rename a member.</summary>
+/// <summary>What happened to one of the driver's nodes. Persisted by name: never rename a member.</summary>
 public enum MemberChange
 {
     /// <summary>The node became a member.</summary>
@@ -14,4 +14,10 @@ public enum MemberChange
 
     /// <summary>The node handed its leadership to another.</summary>
     HandedOver,
+
+    /// <summary>The node no longer answers the leader.</summary>
+    Lost,
+
+    /// <summary>The node answers again.</summary>
+    Returned,
 }

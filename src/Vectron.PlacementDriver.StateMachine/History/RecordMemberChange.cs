@@ -12,7 +12,16 @@ public sealed record RecordMemberChange(MemberChange Change, ulong NodeId) : Com
     public override string? Validate() => Enum.IsDefined(Change) ? null : "kind of member change is unknown";
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => Level12.HistoryActors;
+    public override int GetRequiredFeatureLevel() =>
+        Change is MemberChange.Lost or MemberChange.Returned ? Level14.DetailedHistory : Level12.HistoryActors;
+
+    /// <summary>Whether the last word of the history on a node is that it was lost.</summary>
+    public static bool IsLostIn(HistoryLedger history, ulong nodeId)
+    {
+        var (lost, returned) = (MessageCode.NodeLost.With(nodeId), MessageCode.NodeReturned.With(nodeId));
+        var last = history.Entries.LastOrDefault(entry => entry.Text.Equals(lost) || entry.Text.Equals(returned));
+        return last?.Text.Equals(lost) == true;
+    }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -21,6 +30,8 @@ public sealed record RecordMemberChange(MemberChange Change, ulong NodeId) : Com
             MemberChange.Added => MessageCode.NodeAdded,
             MemberChange.Removed => MessageCode.NodeRemoved,
             MemberChange.Readmitted => MessageCode.NodeReadmitted,
+            MemberChange.Lost => MessageCode.NodeLost,
+            MemberChange.Returned => MessageCode.NodeReturned,
             _ => MessageCode.LeadershipHandedOver,
         };
         draft.AddHistoryEntry(HistorySubject.Cluster, code.With(NodeId));

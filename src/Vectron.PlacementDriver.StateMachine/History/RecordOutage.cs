@@ -40,7 +40,10 @@ public sealed record RecordOutage(OutageChange Change, ImmutableArray<AffectedCo
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => Level13.LastingHistory;
+    public override int GetRequiredFeatureLevel() =>
+        Collections.Any(each => each is not { SinceUnixMs: null, ShardIds: null })
+            ? Level14.DetailedHistory
+            : Level13.LastingHistory;
 
     /// <inheritdoc/>
     public override int EstimateBytes() => base.EstimateBytes() + Collections.Sum(each => each.CountBytes());
@@ -62,7 +65,7 @@ public sealed record RecordOutage(OutageChange Change, ImmutableArray<AffectedCo
         if (changed.Count > 0)
         {
             var outages = changed.ToImmutable();
-            draft.AddOutageEntry(Describe(outages, draft.ClockUnixMs), outages);
+            draft.AddOutageEntry(Describe(outages, draft.ClockUnixMs), outages, OutagePlace.Find(draft, outages));
         }
 
         return CommandOutcome.Accepted();
@@ -80,8 +83,17 @@ public sealed record RecordOutage(OutageChange Change, ImmutableArray<AffectedCo
 
         var readsFail = Change == OutageChange.Spread ? known!.ReadsFail : Change == OutageChange.RouteLost;
         var workerIds = (known?.WorkerIds ?? []).Union(collection.WorkerIds).Take(CollectionOutage.MaxWorkers);
+        var sinceUnixMs = Math.Min(collection.SinceUnixMs ?? long.MaxValue, draft.ClockUnixMs);
+        var shardIds = (known?.ShardIds ?? []).Union(collection.ShardIds ?? []).Take(CollectionOutage.MaxShards);
         var outage = new CollectionOutage(
-            stored.Name, known?.SinceUnixMs ?? draft.ClockUnixMs, readsFail, [.. workerIds.Order()]);
+            stored.Name,
+            known?.SinceUnixMs ?? Math.Max(sinceUnixMs, stored.CreatedUnixMs),
+            readsFail,
+            [.. workerIds.Order()])
+        {
+            // An outage from an earlier level does not know its first shards.
+            ShardIds = collection.ShardIds is null || known is { ShardIds: null } ? null : [.. shardIds.Order()],
+        };
         if (known?.ReadsFail == readsFail && known.WorkerIds.Length == outage.WorkerIds.Length)
         {
             return null;

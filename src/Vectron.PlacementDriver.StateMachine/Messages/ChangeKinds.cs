@@ -10,7 +10,7 @@ internal static class ChangeKinds
     {
         MessageCode.MoveBegun when hasCaller => "move-begun",
         MessageCode.MoveGivenUp or MessageCode.MoveRolledBack when hasCaller => "move-cancelled",
-        MessageCode.CollectionCreated => "collection-created",
+        MessageCode.CollectionCreated or MessageCode.CollectionCreatedWithOneShard => "collection-created",
         MessageCode.CollectionDeleted => "collection-deleted",
         MessageCode.CollectionPlacementSet => "rules-set",
         MessageCode.CollectionChangedPool => "collection-pool-set",

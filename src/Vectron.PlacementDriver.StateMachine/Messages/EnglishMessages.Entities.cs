@@ -38,6 +38,7 @@ internal static partial class EnglishMessages
         // {1} says why the workers are not eligible.
         (MessageCode.NoWorkerForCollection, "no worker is eligible for replicas of collection {0:q}: {1}"),
         (MessageCode.CollectionCreated, "collection {0:q} was created with {1:shard}, ids {2} to {3}"),
+        (MessageCode.CollectionCreatedWithOneShard, "collection {0:q} was created with shard {1}"),
         (MessageCode.CollectionDeleted, "collection {0:q} was deleted; its shards are being removed from the workers"),
         // {2}, {3} and {4} are the three messages after this one. Each is empty if the collection has no such rule.
         (MessageCode.CollectionPlacementSet, "collection {0:q} is set to {1:replica} per shard{2}{3}{4}"),

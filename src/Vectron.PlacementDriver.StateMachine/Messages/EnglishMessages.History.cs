@@ -17,6 +17,8 @@ internal static partial class EnglishMessages
         (MessageCode.SettingsChanged, "{0}"),
         (MessageCode.SettingChanged, "{0} was changed from {1} to {2}"),
         (MessageCode.DrainCompleted, "the drain of worker {0} is complete: it holds no replicas"),
+        (MessageCode.NodeLost, "the driver's node {0} has stopped answering"),
+        (MessageCode.NodeReturned, "the driver's node {0} answers again"),
         (MessageCode.LeaderElected, "node {0} became the driver's leader in term {1}"),
     ];
 }

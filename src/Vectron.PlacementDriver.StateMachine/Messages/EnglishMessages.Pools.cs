@@ -27,7 +27,8 @@ internal static partial class EnglishMessages
         (MessageCode.PoolSpreadsWorse, "{0} would have {2} replicas of a shard in one {3} of pool '{1}', instead of "
             + "{4}. Nothing was changed: add a worker in another {3} first, or add --force"),
         (MessageCode.PoolHarmToCollection, "collection {0:q}"),
-        (MessageCode.PoolHarmToShard, "former members without 'rejoin' cannot return, and shard {0} of {1:q}"),
+        (MessageCode.PoolHarmToShard,
+            "some workers lack 'rejoin' to return to shard {0} of {1:q}, or 'split' to read its log. It"),
         (MessageCode.PoolHarmToNewCollections, "by replication_factor, a new collection"),
         (MessageCode.PoolDomainZone, "zone"),
         (MessageCode.PoolDomainRack, "rack"),

@@ -21,7 +21,8 @@ internal static partial class EnglishMessages
         (MessageCode.SplitNeedsFanOut, "collection {0:q} has one shard, and a default gateway would search only one of "
             + "its parts. Check that every gateway's environment has SEARCH_FANOUT_ENABLED=true. Then run "
             + "'vectron-pd settings set gateways_fan_out=1'"),
-        (MessageCode.WorkersCannotSplit, "these workers do not announce both split and full_snapshots: {0}"),
+        (MessageCode.WorkersCannotSplit, "these workers do not announce both split and full_snapshots: {0}. "
+            + "See change 21 in docs/appendices/optional-worker-changes.md"),
         (MessageCode.WorkersReportNoCounts,
             "these workers have not reported how many vectors their copies have, which needs change 20: {0}"),
         (MessageCode.DisksTooFullToSplit,

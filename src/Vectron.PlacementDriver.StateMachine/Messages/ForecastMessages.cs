@@ -18,6 +18,7 @@ internal static class ForecastMessages
     public static MessageTable Table { get; } = new(QuotedText.Of,
     [
         (MessageCode.CollectionCreated, "collection {0:q} would be created with {1:shard}, ids {2} to {3}"),
+        (MessageCode.CollectionCreatedWithOneShard, "collection {0:q} would be created with shard {1}"),
         (MessageCode.CollectionDeleted, "collection {0:q} would be deleted, and its shards removed from the workers"),
         // {2}, {3} and {4} each describe a placement rule, and are empty if the collection has no such rule.
         (MessageCode.CollectionPlacementSet, "collection {0:q} would be set to {1:replica} per shard{2}{3}{4}"),

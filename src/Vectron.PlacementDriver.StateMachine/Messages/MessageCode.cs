@@ -264,4 +264,5 @@ internal enum MessageCode
     TooManyPools, TooManyPoolMembers, RetiredWorkerInNoPool, SearchOnlyWorkerInNoPool, MemberNamedByGrpcAddress,
     PoolTooSmall, PoolSpreadsWorse, PoolHarmToCollection, PoolHarmToNewCollections,
     PoolDomainZone, PoolDomainRack, PoolDomainHost, PoolHarmToShard,
+    NodeLost, NodeReturned, CollectionCreatedWithOneShard,
 }

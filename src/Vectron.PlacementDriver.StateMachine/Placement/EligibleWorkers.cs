@@ -10,17 +10,12 @@ internal sealed class EligibleWorkers
 {
     private readonly SortedDictionary<MessageCode, int> rejectionCounts = [];
 
-    private EligibleWorkers(IPlacementState state, ulong excludedWorkerId)
+    private EligibleWorkers(IPlacementState state, IEnumerable<Worker> workers)
     {
         var context = new PlacementContext(state);
         var eligible = ImmutableArray.CreateBuilder<Worker>();
-        foreach (var worker in state.AllWorkers)
+        foreach (var worker in workers)
         {
-            if (worker.Id == excludedWorkerId)
-            {
-                continue;
-            }
-
             if (DeciderChain.FindObjectingDecider(new PlacementRequest(context, worker)) is { } objectingDecider)
             {
                 var reason = GetReasonCode(objectingDecider);
@@ -41,7 +36,11 @@ internal sealed class EligibleWorkers
     /// <summary>Finds the workers that may get a replica.</summary>
     /// <param name="state">The state.</param>
     /// <param name="excludedWorkerId">A worker to ignore; 0 for none.</param>
-    public static EligibleWorkers Of(IPlacementState state, ulong excludedWorkerId = 0) => new(state, excludedWorkerId);
+    public static EligibleWorkers Of(IPlacementState state, ulong excludedWorkerId = 0) =>
+        new(state, state.AllWorkers.Where(worker => worker.Id != excludedWorkerId));
+
+    /// <summary>Finds those among some workers that may get a replica.</summary>
+    public static EligibleWorkers Of(IPlacementState state, IEnumerable<Worker> workers) => new(state, workers);
 
     /// <summary>Explains why the rejected workers are not eligible.</summary>
     public MessageArgument ExplainIneligible()

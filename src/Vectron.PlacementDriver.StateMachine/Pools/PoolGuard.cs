@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.StateMachine.Messages;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.SplitMerge;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.Pools;
@@ -13,6 +14,10 @@ internal static class PoolGuard
 {
     // Among more workers, the few that a shard has used up hardly matter, and each shard would be slow to judge.
     private const int MaxWorkersOfSmallPool = 64;
+
+    /// <summary>Whether a worker lacks <c>rejoin</c> for a shard it has left, or <c>split</c> for its log.</summary>
+    public static bool LacksCapability(IPlacementState state, Shard shard, Worker worker) =>
+        ReturnRule.IsBarred(state, shard, worker) || SplitLog.IsSkippedBy(worker, shard);
 
     /// <summary>Refuses a pool that has neither a member nor a collection.</summary>
     public static CodedMessage? FindUnknownPool(PlacementDraft draft, string? pool)
@@ -55,26 +60,33 @@ internal static class PoolGuard
             }
         }
 
+        var byRules = new SortedDictionary<CollectionPlacement, (ImmutableArray<Worker>, ImmutableArray<Worker>)>(
+            RulesComparer.Instance);
         return draft.AllWorkers
             .Where(worker => addresses.Contains(worker.RaftAddress))
             .SelectMany(worker => worker.ShardIds)
             .Select(id => draft.FindShard(id)!)
-            .Where(shard => !shard.Retiring && !shard.FormerHosts.IsEmpty)
+            .Where(shard => !shard.Retiring)
             .Select(FindHarmToLeft)
             .FirstOrDefault(harm => harm is not null);
 
         CodedMessage? FindHarmToLeft(Shard shard)
         {
             var rules = draft.FindCollection(shard.Collection)!.Placement;
-            var before = staying.Filter(rules);
-            var after = before.RemoveAll(worker => addresses.Contains(worker.RaftAddress));
+            if (!byRules.TryGetValue(rules, out var workers))
+            {
+                var all = staying.Filter(rules);
+                byRules[rules] = workers = (all, all.RemoveAll(worker => addresses.Contains(worker.RaftAddress)));
+            }
+
+            var (before, after) = workers;
             return after.Length < before.Length
                 ? FindHarmToShard(draft, shard, rules, shard.ReplicationFactor, before, after)
                 : null;
         }
     }
 
-    // Without the capability rejoin, a worker cannot get back a shard that it has left.
+    // Some workers of a pool may be unable to take one shard.
     private static CodedMessage? FindHarmToShard(
         PlacementDraft draft,
         Shard shard,
@@ -91,7 +103,7 @@ internal static class PoolGuard
         var subject = MessageCode.PoolHarmToShard.With(shard.Id, shard.Collection);
         return FindHarm(draft, subject, rules, factor, before.RemoveAll(IsBarred), after.RemoveAll(IsBarred));
 
-        bool IsBarred(Worker worker) => !shard.IsHost(worker.Id) && ReturnRule.IsBarred(draft, shard, worker);
+        bool IsBarred(Worker worker) => !shard.IsHost(worker.Id) && LacksCapability(draft, shard, worker);
     }
 
     private static WorkersByPool FindStaying(PlacementDraft draft) =>

@@ -23,14 +23,14 @@ public static class PoolName
     /// <summary>Returns an error message; null if the name is valid.</summary>
     public static string? Validate(string name)
     {
-        var isValid = name.Length is > 0 and <= MaxLength && IsLetterOrDigit(name[0]) && name.All(IsAllowed);
+        // A number would be the first worker of a command that lacks its name.
+        var isValid = name.Length is > 0 and <= MaxLength && char.IsAsciiLetterLower(name[0]) && name.All(IsAllowed);
         return isValid
             ? null
             : InvariantText.Of($"pool {QuotedText.Of(name)} must have 1 to {MaxLength} small letters, digits, ")
-                + "'-', '_' or '.', and begin with a letter or digit";
+                + "'-', '_' or '.', and begin with a letter";
     }
 
-    private static bool IsLetterOrDigit(char each) => char.IsAsciiLetterLower(each) || char.IsAsciiDigit(each);
-
-    private static bool IsAllowed(char each) => IsLetterOrDigit(each) || each is '-' or '_' or '.';
+    private static bool IsAllowed(char each) =>
+        char.IsAsciiLetterLower(each) || char.IsAsciiDigit(each) || each is '-' or '_' or '.';
 }

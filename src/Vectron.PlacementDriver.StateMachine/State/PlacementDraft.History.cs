@@ -9,6 +9,8 @@ namespace Vectron.PlacementDriver.StateMachine.State;
 /// <summary>Writes both lists of the history, and keeps the outages that have not ended.</summary>
 internal sealed partial class PlacementDraft
 {
+    private const int MaxShardsOfEntry = 256;
+
     // The workers whose drain the current command has completed.
     private ImmutableSortedSet<ulong> drainedWorkerIds = [];
 
@@ -28,7 +30,8 @@ internal sealed partial class PlacementDraft
         ulong workerId = 0,
         ulong shardId = 0,
         string collection = "",
-        bool isHarmless = false)
+        bool isHarmless = false,
+        ImmutableArray<ulong>? shardIds = null)
     {
         if (workerId != 0 && !isHarmless && FeatureLevel >= Level13.DecidingFields)
         {
@@ -39,6 +42,7 @@ internal sealed partial class PlacementDraft
         var entry = new HistoryEntry(NextRevision, ClockUnixMs, subject, workerId, shardId, collection, storedMessage)
         {
             By = Caller,
+            ShardIds = shardIds,
         };
         History = History.Add(entry, Settings.HistoryKept);
         hasChanges = true;
@@ -48,12 +52,32 @@ internal sealed partial class PlacementDraft
         }
     }
 
+    /// <summary>Adds an event about a worker's copies. Its message gets the worker, their number and the first.</summary>
+    public void AddCopyEntry(MessageCode code, ulong workerId, IReadOnlyList<ulong> shardIds, bool isHarmless = false)
+    {
+        var message = code.With(workerId, shardIds.Count, shardIds[0]);
+        if (FeatureLevel < Level14.DetailedHistory)
+        {
+            AddHistoryEntry(HistorySubject.Worker, message, workerId, isHarmless: isHarmless);
+            return;
+        }
+
+        var names = shardIds.Select(id => FindShard(id)!.Collection).Distinct().Take(2).ToArray();
+        AddHistoryEntry(
+            HistorySubject.Worker,
+            message,
+            workerId,
+            collection: names is [var only] ? only : "",
+            isHarmless: isHarmless,
+            shardIds: shardIds.Count > 1 ? [.. shardIds.Take(MaxShardsOfEntry)] : null);
+    }
+
     /// <summary>Adds an outage's entry to both lists. Only the lasting one gets its collections.</summary>
-    public void AddOutageEntry(CodedMessage message, ImmutableArray<CollectionOutage> outages)
+    public void AddOutageEntry(CodedMessage message, ImmutableArray<CollectionOutage> outages, string? place)
     {
         var entry = new HistoryEntry(NextRevision, ClockUnixMs, HistorySubject.Outage, 0, 0, "", message);
         History = History.Add(entry, Settings.HistoryKept);
-        AddLastingEntry(entry with { Outages = outages });
+        AddLastingEntry(entry with { Outages = outages, Place = place });
         LastingHistory = OutageNames.Limit(LastingHistory);
         hasChanges = true;
     }

@@ -53,4 +53,7 @@ internal static class Level14
 
     /// <summary>Workers and collections are in pools.</summary>
     public const int Pools = 14;
+
+    /// <summary>The history dates an outage back, and names its place, its shards and those of a scrub.</summary>
+    public const int DetailedHistory = 14;
 }

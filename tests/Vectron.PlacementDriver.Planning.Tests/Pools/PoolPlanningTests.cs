@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Goals;
@@ -16,13 +17,14 @@ namespace Vectron.PlacementDriver.Planning.Tests.Pools;
 /// <summary>Workers 1 to 3 hold "docs" and "own". Workers 4 to 6 then join the pool "large".</summary>
 public sealed class PoolPlanningTests
 {
-    private const long ShardBytes = 1_000 * 4 * sizeof(float);
+    private const long Vectors = 2_000_000;
+    private const long ShardBytes = Vectors * 4 * sizeof(float);
 
     private readonly Fleet fleet = new Fleet("a b c").CreateCollection().CreateCollection("own");
 
     public PoolPlanningTests()
     {
-        fleet.Workers.ShardLoadProvider = (_, shardId) => new ShardLoad(shardId, 1_000, 0);
+        fleet.Workers.ShardLoadProvider = (_, shardId) => new ShardLoad(shardId, Vectors, 0);
         AddWorkers("large", "a b c");
         fleet.RunMinutes(1);
     }
@@ -50,7 +52,7 @@ public sealed class PoolPlanningTests
 
         var back = CreateMove() with { Placement = CollectionPlacement.Default with { Pool = PoolName.Default } };
 
-        fleet.Cluster.Apply(back).Message.ToString().Should().Match("former members without 'rejoin'*only 0 workers*");
+        fleet.Cluster.Apply(back).Message.ToString().Should().Match("some workers lack 'rejoin'*only 0 workers*");
     }
 
     [Fact]
@@ -58,7 +60,9 @@ public sealed class PoolPlanningTests
     {
         MoveOwn();
         fleet.AddWorkers("a");
-        fleet.Cluster.Apply(new DrainWorker(4)).IsAccepted.Should().BeFalse();
+        var drain = new DrainWorker(4);
+        ReplicaAdvice.FitRefusal(drain, fleet.Cluster.Apply(drain), fleet.State).Message.ToString()
+            .Should().EndWith("only after 'vectron-pd pools add large WORKER'");
 
         fleet.StopWorkers(4);
         fleet.RunMinutes(15);
@@ -129,10 +133,23 @@ public sealed class PoolPlanningTests
         var pools = PoolCapacity.List(fleet.State);
 
         var shardCount = fleet.State.Collections["own"].Routes.ShardIds.Length;
-        pools[1].Size.Should().Be(new DataSize(3 * shardCount * 1_000, 3 * shardCount * ShardBytes));
+        pools[1].Size.Should().Be(new DataSize(3 * shardCount * Vectors, 3 * shardCount * ShardBytes));
         pools[1].Disks!.FreeBytes.Should().Be(Fleet.DiskBytes / 4 * (hasRoom ? 12 : 9));
         pools[1].Disks!.FreeBytesAfterLoss.HasValue.Should().Be(hasRoom);
         pools[0].Disks!.FreeBytesAfterLoss.Should().BeNull("the default pool has no fourth worker");
+    }
+
+    [Fact]
+    public void Capacity_CountsTheReplicasThatAreMissingAlready()
+    {
+        MoveOwn();
+        fleet.Workers.DiskUsageProvider = (_, _) => 10_000;
+        AddWorkers("large", "a");
+        fleet.RunMinutes(1);
+
+        fleet.Cluster.Apply(new DeclareDiskLost(5) { Force = true });
+
+        PoolCapacity.List(fleet.State)[1].Disks!.FreeBytesAfterLoss.Should().BeNull();
     }
 
     [Fact]

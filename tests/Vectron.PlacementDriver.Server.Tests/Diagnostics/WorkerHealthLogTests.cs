@@ -38,7 +38,7 @@ public sealed class WorkerHealthLogTests
             (LogLevel.Warning, MessagePrefix + "down: no heartbeat for 30 s"),
             (LogLevel.Information, MessagePrefix + "up again"),
             (LogLevel.Warning, MessagePrefix + "impaired: it has hung replicas (1 of 2)"),
-            (LogLevel.Warning, MessagePrefix + "retired: its disk was lost or replaced"));
+            (LogLevel.Warning, MessagePrefix + "retired: its disk was lost, replaced or decommissioned"));
     }
 
     [Fact]

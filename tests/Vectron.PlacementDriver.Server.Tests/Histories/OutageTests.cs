@@ -2,8 +2,10 @@ using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Planning.Histories;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Scheduling;
+using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.History;
 using Vectron.PlacementDriver.StateMachine.Messages;
+using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Settings;
 using Vectron.PlacementDriver.StateMachine.State;
@@ -60,6 +62,62 @@ public sealed class OutageTests
     }
 
     [Fact]
+    public void Outage_BeginsWithTheLastHeartbeatThatHeldTheMajority_ButNotWithinTheOneBefore()
+    {
+        var cluster = TestCluster.WithOneShard();
+        cluster.UnixMs += 5_000;
+        cluster.ReportLeaders();
+        cluster.UnixMs += 5_000;
+        cluster.Apply(TestCluster.Heartbeat(2) with { RunningShards = [1] });
+        var lastHeartbeatUnixMs = cluster.UnixMs;
+
+        Fail(cluster, 1, 2);
+        cluster.Current.OpenOutages["docs"].SinceUnixMs.Should().Be(lastHeartbeatUnixMs);
+        cluster.Apply(new RecordOutage(OutageChange.Ended, [new("docs", [])]));
+        var endUnixMs = cluster.Current.ClockUnixMs;
+        cluster.UnixMs += 5_000;
+        Record(cluster);
+
+        cluster.Current.OpenOutages["docs"].SinceUnixMs.Should().Be(endUnixMs);
+    }
+
+    [Fact]
+    public void Outage_NamesTheZoneOfItsWorkers()
+    {
+        var cluster = new TestCluster();
+        foreach (var (index, zone) in "aab".Index())
+        {
+            cluster.SendHeartbeat(cluster.Register(index + 1, $"{zone}").Id);
+        }
+
+        cluster.CreateCollection("docs");
+        Fail(cluster, 1, 2);
+
+        Describe(cluster.Current).Single().Should().Contain("with workers 1 and 2 in zone 'a'");
+    }
+
+    [Fact]
+    public void EachFilter_FindsWhatOnlyTheMessageNames()
+    {
+        var cluster = TestCluster.WithWorkers(4, new ClusterSettings { ShardsPerCollection = 4, TrustReplicas = 1 });
+        cluster.CreateCollection("docs");
+        cluster.ReportLeaders();
+        var shard = cluster.Shard(cluster.Worker(1).Shards.Max);
+        var targetId = cluster.Current.Workers.Keys.Except(shard.Replicas).Single();
+        cluster.Apply(new MoveReplica(shard.Id, 1, targetId)).Message.Should().BeEmpty();
+        cluster.Apply(new MarkCopies(1, [.. cluster.Worker(1).Shards], VectorIds: null));
+        Fail(cluster, [.. shard.Replicas.Take(2)]);
+        IEnumerable<string> Find(HistoryQuery query) => query.Run(cluster.Current).Select(EventText.Of);
+
+        Find(new() { ShardId = shard.Id }).Should().ContainMatch($"*created*; shard {shard.Id} began on workers *")
+            .And.ContainMatch("a scrub found*").And.ContainMatch("writes to collection 'docs' fail*");
+        Find(new() { WorkerId = targetId }).Should().ContainMatch("*from worker 1 to worker * begun*");
+        Find(new() { Collection = "docs" }).Should().ContainMatch("a scrub found*");
+        Find(new() { Collection = "DOC", IsPartOfName = true }).Should().Equal(Find(new() { Collection = "docs" }));
+        Find(new() { ShardId = 99 }).Should().BeEmpty();
+    }
+
+    [Fact]
     public void Deletion_EndsAnOutage()
     {
         var cluster = TestCluster.WithOneShard();
@@ -93,7 +151,7 @@ public sealed class OutageTests
         }
 
         MergedHistory.NewestFirst(host.Current).Take(2).Select(EventText.Of).Should().Equal(
-            "the outage of collection 'docs' ended after 7 s; it involved workers 1 and 2",
+            "the outage of collection 'docs' ended after 37 s; it involved workers 1 and 2",
             "node 2 became the driver's leader in term 5");
     }
 

@@ -48,6 +48,19 @@ public sealed class PoolMemberTests
     }
 
     [Fact]
+    public void Decommission_AfterALostDisk_EndsTheMembership_UnlessASuccessorHasTheAddress()
+    {
+        Add("large", "6", "7");
+        cluster.Apply(new DeclareDiskLost(6) { Force = true });
+        cluster.Apply(new DeclareDiskLost(7) { Force = true });
+        Start(7);
+
+        cluster.Apply(new DecommissionWorkers([6, 7]));
+
+        cluster.Current.PoolMembers.Keys.Should().Equal(GetAddress(7));
+    }
+
+    [Fact]
     public void RemovedWorker_ReturnsToThePoolThatItGotMeanwhile()
     {
         cluster.Apply(new RemoveWorker(7));
@@ -139,6 +152,7 @@ public sealed class PoolMemberTests
     [InlineData("")]
     [InlineData("Large")]
     [InlineData("-x")]
+    [InlineData("4")]
     [InlineData("a b")]
     [InlineData("a123456789b123456789c123456789d123456789e123456789f123456789g123")]
     public void BadName_IsRefused(string name) => Add(name, "7").Reason.Should().Be(RejectionReason.InvalidArgument);

@@ -25,8 +25,8 @@ public sealed class StoredPropertyTests
         var all = stored.SelectMany(property => GetSettableProperties(property.DeclaringType!));
 
         all.Select(GetName).Except(stored.Select(GetName)).Should().BeEquivalentTo(
-            ["IncomingBackup.Parts", "IncomingBackup.TotalBytes", "Shard.Rare"],
-            "a backup's parts have lines of their own, and Rare only backs properties that are stored");
+            ["IncomingBackup.Parts", "IncomingBackup.TotalBytes", "Shard.Rare", "HistoryEntry.Remark"],
+            "a backup's parts have lines of their own, Rare backs stored properties, and a query adds Remark");
     }
 
     [Fact]

@@ -105,6 +105,8 @@ internal static class CollectionsCommand
                 var size = await DescribeSizeAsync(session, request.Name, cancellationToken);
                 return $"{request.Name} {size}. It will be deleted, which cannot be undone. {VectorsStay}.";
             },
+            GetDryRunReminder = async (session, token) =>
+                $"It {await DescribeSizeAsync(session, session.GetRequired(name), token)}.",
             FindDoneResult = async (session, cancellationToken) =>
             {
                 var collection = session.GetRequired(name);

@@ -58,7 +58,7 @@ internal sealed class DiskChecker : WorkerChecker
             Severity.Warning,
             $"{problem}, so it gets no new replicas",
             "give this worker a larger disk, or "
-                + context.Advice.PrependRemedyIfUnmovable(worker.Shards, advice),
+                + context.Advice.ForNewWorkers(worker.Shards, advice),
             DegradesCluster: isCritical);
     }
 

@@ -41,7 +41,7 @@ internal sealed class HostSpreadChecker : SpreadChecker
             Severity.Warning,
             shardIds,
             $"too many replicas on one host, such as {QuotedText.Of(fullestHost.Key)}{risk}",
-            context.Advice.PrependRemedyIfUnmovable(shardIds, advice));
+            context.Advice.ForNewWorkers(shardIds, advice));
     }
 
     protected override bool HasEnoughLocations(Topology topology) => topology.HasSharedHost && topology.HostCount > 1;

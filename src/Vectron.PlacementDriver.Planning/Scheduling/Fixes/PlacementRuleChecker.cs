@@ -35,7 +35,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} a replica on a worker that the collection's rules forbid",
         "change the rules with 'vectron-pd placement set', or "
-            + context.Advice.PrependRemedyIfUnmovable(shardIds, "add workers that satisfy the rules"));
+            + context.Advice.ForNewWorkers(shardIds, "add workers that satisfy the rules"));
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {

@@ -21,7 +21,7 @@ internal sealed class RackSpreadChecker : SpreadChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one rack",
-        context.Advice.PrependRemedyIfUnmovable(
+        context.Advice.ForNewWorkers(
             shardIds, context.Advice.AppendLimitOnReturns(shardIds, "add workers to the other racks")));
 
     // If each zone has only one rack, this check is skipped, because it would only duplicate ZoneSpreadChecker.

@@ -28,7 +28,7 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one zone"
                 + DescribeRisk(shardsAtRisk, shardIds.Count),
-            context.Advice.PrependRemedyIfUnmovable(
+            context.Advice.ForNewWorkers(
                 shardIds, context.Advice.AppendLimitOnReturns(shardIds, "add workers to the other zones")));
     }
 

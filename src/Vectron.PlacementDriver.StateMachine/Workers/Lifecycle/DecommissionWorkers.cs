@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.StateMachine.Workers.Lifecycle;
 
 /// <summary>
 /// Drains workers together, so that none gets another's replicas. <see cref="RetireDrainedWorkers"/> then retires each
-/// id, unless an <see cref="UndrainWorker"/> comes first. A worker that is already retired is left as it is.
+/// id, unless an <see cref="UndrainWorker"/> comes first. A worker that is already retired only leaves its pool.
 /// </summary>
 /// <remarks>
 /// Rejected as a whole with <see cref="RejectionReason.NotFound"/> for an unknown worker, and with
@@ -60,6 +60,11 @@ public sealed record DecommissionWorkers(ImmutableArray<ulong> WorkerIds) : Comm
         {
             Begin(draft, worker);
         }
+
+        // A worker that lost its disk is still a member of its pool, unless another has taken its address.
+        var freeAddresses = WorkerIds.Select(id => draft.FindRaftAddress(id)!)
+            .Where(address => draft.FindByRaftAddress(address) is null);
+        draft.SetPoolMembers(draft.PoolMembers.RemoveRange(freeAddresses));
 
         return CommandOutcome.Accepted();
     }

@@ -1,6 +1,10 @@
 import { html } from "./vendor.js";
 import { store, getDataAgeMs, isOutdated, isUnavailable } from "./store.js";
 import { formatDuration } from "./model.js";
+import { formatMoment } from "./activity.js";
+
+// Vectron's gateways keep their routes this long by default.
+const ROUTE_CACHE_MS = 30_000;
 
 /** Says why the page may not show the present state, if there is a reason. */
 export function Banner({ role }) {
@@ -11,9 +15,16 @@ export function Banner({ role }) {
       ${" "}<${Age} /></p>`;
   }
   return isUnavailable() && html`<p class="outage card" role=${role}>
-    Node ${store.node.id} does not serve${store.node.waitingFor ? `: ${store.node.waitingFor}` : ""}.
-    ${" "}This page may be outdated, and nothing is repaired or moved while the driver has no leader.
+    While the driver has no leader, changes are refused, and gateways stop when their routes expire${formatExpiry()}.
+    ${" "}Nothing is repaired or moved.
+    ${" "}Node ${store.node.id} does not serve${store.node.waitingFor ? `: ${store.node.waitingFor}` : ""}.
+    ${" "}This page may be outdated.
     ${" "}<${Age} /></p>`;
+}
+
+function formatExpiry() {
+  const expiryUnixMs = store.currentUntil + (store.node.staleRoutesMs ?? 0) + ROUTE_CACHE_MS;
+  return store.currentUntil ? `: with their default cache, at about ${formatMoment(expiryUnixMs)}` : "";
 }
 
 // An alert is read out whenever its text changes, so screen readers get the age from the header's status line.

@@ -18,7 +18,7 @@ const POOL_COLUMN = {
 function sizeColumn(key, title, format) {
   const getValue = row => store.collectionSizes.get(row.name)?.[key];
   return {
-    key, title, width: "minmax(5.25rem, .7fr)", alignRight: true,
+    key, title, width: "minmax(5.25rem, .7fr)", alignRight: true, showOnNarrowScreen: key === "bytes",
     sortValue: row => getValue(row) ?? -1, cell: row => html`<${Figure} value=${getValue(row)} format=${format} />`,
   };
 }
@@ -46,7 +46,8 @@ export function Collections() {
     { key: "name", title: "Collection", width: "minmax(9rem, 2fr)", showOnNarrowScreen: true,
       sortValue: row => row.name, cell: row => html`<b><${Name} text=${row.name} /></b>` },
     { key: "worst", title: "Worst shard", width: "minmax(7rem, 1fr)", showOnNarrowScreen: true, sortValue: row => LEVELS_WORST_FIRST.indexOf(row.worstLevel), cell: row => html`<${ShardStatusBadge} level=${row.worstLevel} />` },
-    { key: "shards", title: "Shards", width: "minmax(4.5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: row => row.shards, cell: describeShards },
+    { key: "shards", title: "Shards", width: "minmax(4.5rem, .6fr)", alignRight: true,
+      showOnNarrowScreen: !store.collectionSizes.size, sortValue: row => row.shards, cell: describeShards },
     ...(store.collectionSizes.size ? sizeColumns : []),
     ...(store.pools.length > 1 ? [POOL_COLUMN] : []),
     { key: "led", title: "Led", width: "minmax(4rem, .6fr)", alignRight: true, sortValue: row => row.shardsWithLeader, cell: row => row.shardsWithLeader },

@@ -5,7 +5,7 @@ import { usePolledAnswer } from "./polling.js";
 import { selectItem } from "./route.js";
 import { Banner } from "./banner.js";
 import { Advice } from "./advice.js";
-import { ActivityLink, MissingCollection } from "./history.js";
+import { ActivityLink, MissingCollection, MissingShard } from "./history.js";
 import { ShardStatusBadge, Figure, Meter, Splits, WorkerStatusBadge } from "./parts.js";
 
 const MAX_LISTED_SHARDS = 200;
@@ -44,7 +44,7 @@ function ShardDetails({ id }) {
   const level = shard && model().levels.get(shard.id);
   // The explanation depends on the clock and on other shards and workers, so the feed cannot say when it changes.
   const details = usePolledAnswer(shard && `api/shards/${shard.id}`, POLL_PAUSE_MS);
-  if (!shard) return html`<${NotFound} title=${`Shard ${id}`} />`;
+  if (!shard) return html`<${MissingShard} id=${id} />`;
   return html`
     <h2 id="drawer-title">Shard ${id} <${ShardStatusBadge} level=${level} /></h2>
     <dl class="facts">
@@ -131,7 +131,9 @@ function WorkerDetails({ id }) {
   const { levels } = model();
   const shards = [...store.shards.values()].filter(shard => shard.r.includes(worker.id));
   const leaderCount = shards.filter(shard => shard.led && shard.l === worker.id).length;
-  const findings = store.health.findings.filter(finding => finding.workers?.includes(worker.id));
+  // A finding about copies names its shards, and not their workers.
+  const findings = store.health.findings.filter(finding => finding.workers?.includes(worker.id)
+    || (worker.incomplete > 0 && finding.check.startsWith("copies")));
   return html`
     <h2 id="drawer-title">Worker ${id} <${WorkerStatusBadge} worker=${worker} /></h2>
     <dl class="facts">

@@ -7,7 +7,7 @@ import { ActivityList, formatMoment, formatZone } from "./activity.js";
 
 const POLL_PAUSE_MS = 1000;
 const SUBJECTS = ["outage", "collection", "settings", "worker", "move", "scheduling", "cluster"];
-const TEXT_FILTERS = ["find", "subject", "collection", "worker", "shard", "by", "from"];
+const TEXT_FILTERS = ["find", "subject", "collection", "whole", "worker", "shard", "by", "from"];
 
 /** The Activity view: the cluster's history, with the filters of "vectron-pd history". */
 export function Activity() {
@@ -20,7 +20,7 @@ export function Activity() {
       <label>Subject <select value=${subject} onChange=${event => setSubject(event.target.value)}>
         <option value="">all</option>
         ${SUBJECTS.map(key => html`<option key=${key} value=${key}>${key}</option>`)}</select></label>
-      <${Filter} name="collection" label="Collection" placeholder="whole name" />
+      <${Filter} name="collection" label="Collection" placeholder="part of a name" />
       <${Filter} name="worker" label="Worker" type="number" min="1" />
       <${Filter} name="shard" label="Shard" type="number" min="1" />
       <${Filter} name="by" label="By" placeholder="name or address" />
@@ -32,7 +32,7 @@ export function Activity() {
 
 /** Says who deleted a collection that does not exist, and when. */
 export function MissingCollection({ name }) {
-  const query = new URLSearchParams({ collection: name, kind: "collection-deleted" });
+  const query = new URLSearchParams({ collection: name, whole: 1, kind: "collection-deleted" });
   const answer = usePolledAnswer(`api/activity?${query}`, POLL_PAUSE_MS);
   const deletion = answer?.events?.[0];
   const author = deletion?.by ? ` by ${deletion.by}` : "";
@@ -44,9 +44,24 @@ export function MissingCollection({ name }) {
     <${ActivityLink} collection=${name} />`;
 }
 
+/** Leads from a shard that does not exist to those that have replaced it. */
+export function MissingShard({ id }) {
+  const query = new URLSearchParams({ shard: id });
+  const events = usePolledAnswer(/^[1-9]\d*$/.test(id) && `api/activity?${query}`, POLL_PAUSE_MS)?.events ?? [];
+  const successors = events.find(event => event.successors && !event.successors.includes(Number(id)))?.successors;
+  return html`
+    <h2 id="drawer-title">Shard ${id}</h2>
+    ${successors
+      ? html`<p>It was replaced by:</p><ul class="shards">${successors.map(successor => html`
+          <li key=${successor}><a href=${`#/shards/${successor}`}>${successor}</a></li>`)}</ul>`
+      : html`<p class="muted">Not found. It may have been removed.</p>`}
+    ${events.length > 0 && html`<p><a href=${`#/activity?${query}`}>Events of this shard</a></p>`}`;
+}
+
 /** A link to the events of a collection. */
 export function ActivityLink({ collection }) {
-  return html`<p><a href=${`#/activity?${new URLSearchParams({ collection })}`}>Events of this collection</a></p>`;
+  const query = new URLSearchParams({ collection, whole: 1 });
+  return html`<p><a href=${`#/activity?${query}`}>Events of this collection</a></p>`;
 }
 
 function Results({ query }) {
@@ -93,7 +108,11 @@ function TimeFilter({ name, label }) {
 // A changed filter starts again at the newest events.
 function bindFilter(name) {
   const [value, setValue] = bindParameter(name);
-  return [value, newValue => { bindParameter("from")[1](""); setValue(newValue); }];
+  return [value, newValue => {
+    bindParameter("from")[1]("");
+    if (name === "collection") bindParameter("whole")[1]("");
+    setValue(newValue);
+  }];
 }
 
 function buildQuery(parameters) {

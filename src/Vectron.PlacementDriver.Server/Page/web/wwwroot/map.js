@@ -1,4 +1,4 @@
-import { html, memo, useState } from "./vendor.js";
+import { html, memo, useEffect, useState } from "./vendor.js";
 import { store } from "./store.js";
 import { LEVEL_DESCRIPTIONS, model, formatCount, formatSize, matchesShardId } from "./model.js";
 import { bindParameter, selectItem } from "./route.js";
@@ -34,6 +34,10 @@ export function ShardMap({ selectedId }) {
   const lineHeight = isNarrowScreen ? 72 : 54;
   const { scroller, virtualizer } = useVirtualRows(lines, line => line.key, lineHeight);
   const items = virtualizer.getVirtualItems();
+  useEffect(() => {
+    const [line] = findShardPosition(lines, Number(selectedId));
+    if (line >= 0) virtualizer.scrollToIndex(line);
+  }, [selectedId]);
   const openShard = shard => selectItem(shard.id);
   const onKeyDown = event => {
     const [line, cell] = findShardPosition(lines, activeId);
