@@ -155,8 +155,9 @@ internal static class SearchCopies
 
     private static bool ShowsShardIsUnwritten(PlacementDraft draft, Worker sender, Shard shard)
     {
-        // A basic worker never reports writes. A search-only worker learns of a forming shard only once that is full.
-        if (sender.IsBasic || (shard.IsForming && draft.FeatureLevel >= Level14.EmptySearchCopies))
+        // A basic worker never reports writes. A search-only worker learns of a successor only once that is full.
+        var isSuccessor = shard.IsForming || SplitLog.IsSuccessor(shard);
+        if (sender.IsBasic || (isSuccessor && draft.FeatureLevel >= Level14.EmptySearchCopies))
         {
             return false;
         }

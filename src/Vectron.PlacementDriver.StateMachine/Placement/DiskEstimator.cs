@@ -53,8 +53,12 @@ internal sealed class DiskEstimator(IPlacementState state)
 
     private static long? NullIfZero(long bytes) => bytes > 0 ? bytes : null;
 
-    private IEnumerable<Worker> GetWorkers(Shard shard) =>
-        shard.Replicas.Select(state.FindWorker).OfType<Worker>().Where(worker => !worker.Shards.IsEmpty);
+    // The disk of a move's target does not show the copy yet.
+    private IEnumerable<Worker> GetWorkers(Shard shard) => shard.Replicas
+        .Where(id => id != shard.Move?.TargetId || state.FeatureLevel < Level14.DiskEstimates)
+        .Select(state.FindWorker)
+        .OfType<Worker>()
+        .Where(worker => !worker.Shards.IsEmpty);
 
     // Null if no worker of the shard reports both its counts and its disk.
     private long? FindUsedByVectors(Shard shard)

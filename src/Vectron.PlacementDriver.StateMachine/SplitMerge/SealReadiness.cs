@@ -69,9 +69,10 @@ internal static class SealReadiness
     private static WorkerPace? FindPace(ShardReshape reshape, ulong workerId) =>
         (reshape.Paces ?? []).FirstOrDefault(pace => pace.WorkerId == workerId);
 
-    // A restarted worker may report no index of an idle origin.
+    // A restarted worker may report no index of an idle origin. A successor reports none while it installs a snapshot.
     private static bool HasReached(in Replica replica, ulong goal) =>
-        replica.TakesPart && (replica.AppliedIndex >= goal || (!replica.ReportsIndex && !replica.Shard.IsForming));
+        replica.TakesPart
+        && (replica.ReportsIndex ? replica.AppliedIndex >= goal : goal == 0 || !replica.Shard.IsForming);
 
     // Such a worker left the routes when the copying began. It will drop the origins, and have empty successors.
     private static bool MayCachedRoutesMissSuccessors(IPlacementState state, ShardReshape reshape) =>

@@ -34,12 +34,14 @@ public sealed class OutageTests
         Record(cluster);
 
         Describe(cluster.Current).Should().Equal(
-            "writes to collection 'docs' fail: shards lost their majority with workers 1, 2 and 3",
+            "writes to collection 'docs' fail: shards lost their majority with workers 1, 2 and 3; "
+                + "the outage began 1 min 0 s earlier",
             "the outage of collection 'docs' has spread, and now involves workers 1, 2, 3 and 4",
-            "reads and writes of collection 'docs' fail: shards lost their last route with workers 1, 2, 3, 4 and 5",
+            "reads and writes of collection 'docs' fail: shards lost their last route with workers 1, 2, 3, 4 and 5; "
+                + "the outage began 2 min 0 s earlier",
             "reads of collection 'docs' work again, but writes still fail; "
                 + "the outage involves workers 1, 2, 3, 4 and 5",
-            "the outage of collection 'docs' ended after 1 min 0 s; it involved workers 1, 2, 3, 4 and 5");
+            "the outage of collection 'docs' ended after 2 min 0 s; it involved workers 1, 2, 3, 4 and 5");
         cluster.Current.OpenOutages.Should().BeEmpty();
     }
 

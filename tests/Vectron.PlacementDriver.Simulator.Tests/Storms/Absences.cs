@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
 internal sealed class Absences(StormRun storm)
 {
     private readonly Dictionary<ulong, TimeSpan> outSince = [];
+    private readonly Dictionary<ulong, TimeSpan> downAt = [];
 
     /// <summary>The workers that are out, each with the time since which it is.</summary>
     public IReadOnlyDictionary<ulong, TimeSpan> OutSince => outSince;
@@ -20,8 +21,17 @@ internal sealed class Absences(StormRun storm)
     public static bool IsConnected(WorkerProcess? process) =>
         process is { IsUp: true, IsCutOff: false, Worker: { IsListening: true, IsIsolated: false } };
 
+    /// <summary>Whether the driver counts a worker as down, or did so when it gave an order that is under way.</summary>
+    public bool WasJustDown(ulong workerId) => storm.State.FindWorker(workerId) is { IsDown: true }
+        || (downAt.TryGetValue(workerId, out var at) && storm.Now - at <= StormRun.NoticeTime);
+
     public void Look()
     {
+        foreach (var worker in storm.State.Workers.Values.Where(worker => worker.IsDown))
+        {
+            downAt[worker.Id] = storm.Now;
+        }
+
         if (!storm.Run.Driver.IsServing || storm.State.Freeze is not null)
         {
             DriverOutAt = storm.Now;

@@ -92,8 +92,10 @@ internal sealed class OpenWork
             return Excuse.MissingConsent;
         }
 
-        // Beside a surplus or a mark, only a scrub could show what an absent worker's copy alone holds.
+        // Beside a surplus, a mark or an unproven target, only a scrub could show what an absent copy alone holds.
         var needsAllCopies = (shard.Replicas.Length > shard.ReplicationFactor && shard.IsSurplusFromMove is null)
+            || (shard.Move is { Phase: MovePhase.RemovalDue, HasTarget: true, RemovesFirst: false } move
+                && !storm.State.IsCredible(shard, move.TargetId))
             || storm.State.GetReplicas(shard).Any(replica => replica.IsMarked);
         if (needsAllCopies && !members.All(Absences.IsConnected))
         {

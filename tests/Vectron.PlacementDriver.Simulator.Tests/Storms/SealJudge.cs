@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.StateMachine.Shards;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
@@ -50,6 +51,13 @@ internal sealed class SealJudge(StormRun storm)
         if (seal is { MetNewFault: true, KnewOfFault: false })
         {
             storm.Allow(Excuse.FaultUnderSeal);
+            return;
+        }
+
+        // The driver cannot lift a seal that is older than the backup, until its freeze has ended.
+        if (storm.HasRestore && seal.Since - storm.Absences.DriverOutAt <= StormRun.NoticeTime)
+        {
+            storm.Allow(Excuse.OutdatedBackup);
             return;
         }
 

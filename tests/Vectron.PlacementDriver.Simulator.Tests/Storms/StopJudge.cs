@@ -105,6 +105,13 @@ internal sealed class StopJudge
             return;
         }
 
+        var sharesZone = voterIds.DistinctBy(GetZone).Count() < voterIds.Length;
+        if (sharesZone && shard.RepairedUnixMs is not null && HasNoSpareInAnotherZone(shard))
+        {
+            storm.Allow(Excuse.RepairRemovedFirst);
+            return;
+        }
+
         // A target that is back counts as out until it has its copy, but that is no fault to notice.
         var failedIds = outIds.Where(id => id != shard.Move?.TargetId || !Absences.IsConnected(storm.FindProcess(id)));
         var noticedAt = failedIds.Select(id => storm.Absences.OutSince[id]).DefaultIfEmpty(storm.Now).Min()
@@ -126,6 +133,10 @@ internal sealed class StopJudge
             storm.Allow(Excuse.VoterAddedBeforeFault);
         }
     }
+
+    private bool HasNoSpareInAnotherZone(Shard shard) => storm.State.Workers.Values
+        .Where(worker => !worker.IsSearchOnly && shard.FormerHosts.All(host => host.WorkerId != worker.Id))
+        .All(worker => shard.Replicas.Any(id => GetZone(id) == worker.Location.Zone));
 
     private void Fail(string cause, string details) => storm.Fail(Promise.OneFaultStopsNothing, cause, details);
 

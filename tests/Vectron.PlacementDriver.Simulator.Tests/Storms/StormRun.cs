@@ -57,6 +57,8 @@ internal sealed partial class StormRun
     /// <summary>The time since the first step.</summary>
     public TimeSpan Now => Run.Cluster.Timeline.Elapsed - startedAt;
 
+    public bool HasRestore => storm.Cluster.Steps.Any(step => step.Fault == DriverFault.Restore);
+
     public PlacementSnapshot State => Run.Driver.Current;
 
     public ShardGroups Groups => Run.Cluster.Groups;
@@ -199,7 +201,7 @@ internal sealed partial class StormRun
 
         // To the driver, a follower whose heartbeats are lost looks dead. An order stands if its worker then returns.
         if (Processes.Any(each => text.Contains($"lost its replica on worker {each.Id} ", StringComparison.Ordinal)
-            && (State.FindWorker(each.Id) is { IsDown: true } || WasRolledBackFrom(each.Id, text))))
+            && (Absences.WasJustDown(each.Id) || WasRolledBackFrom(each.Id, text))))
         {
             Allow(Excuse.ReplacedAfterTimeout);
             return;
@@ -213,7 +215,7 @@ internal sealed partial class StormRun
         }
 
         // Such a worker was registered after the backup without has_data, or has left a move that the backup still has.
-        if (storm.Cluster.Steps.Any(step => step.Fault == DriverFault.Restore)
+        if (HasRestore
             && (text.Contains("because its disk has the old id", StringComparison.Ordinal)
                 || text.Contains("re-add its former member", StringComparison.Ordinal)))
         {

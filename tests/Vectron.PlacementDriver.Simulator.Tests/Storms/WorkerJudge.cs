@@ -45,11 +45,35 @@ internal sealed class WorkerJudge
 
         var timeout = TimeSpan.FromMilliseconds(storm.State.Settings.UnhealthyAfterMs);
         var isSilent = storm.State.FindWorker(process.Id) is { Healthy: false, IsRetired: false };
-        if (isSilent && storm.Now - heardSince > timeout + StormRun.NoticeTime)
+        if (!isSilent || storm.Now - heardSince <= timeout + StormRun.NoticeTime)
         {
-            const string Cause = "changes that cannot commit silence a live worker";
-            storm.Fail(Promise.OneFaultStopsNothing, Cause, $"worker {process.Id} counts as silent");
+            return;
         }
+
+        if (RollsBackVotersFromBeforeFault(process))
+        {
+            storm.Allow(Excuse.VoterAddedBeforeFault);
+            return;
+        }
+
+        const string Cause = "changes that cannot commit silence a live worker";
+        storm.Fail(Promise.OneFaultStopsNothing, Cause, $"worker {process.Id} counts as silent");
+    }
+
+    // Only a rollback shrinks such a group again, and the driver cannot see when its empty voter begins to vote.
+    private bool RollsBackVotersFromBeforeFault(WorkerProcess process)
+    {
+        ShardMove[] changes =
+        [
+            .. storm.ActiveShards
+                .Where(shard => shard.LeaderId == process.Id)
+                .Select(shard => shard.Move)
+                .OfType<ShardMove>()
+                .Where(move => move.Phase is MovePhase.Adding or MovePhase.Removing),
+        ];
+        return changes.Length > 0 && storm.Absences.OutSince.Values.Any(faultAt => changes.All(move =>
+            move.IsRollBack
+            && storm.State.ClockUnixMs - move.StartedUnixMs > (storm.Now - faultAt).TotalMilliseconds));
     }
 
     // Without counts, all replicas seem alike. With them, other files look like the overhead of a store.
@@ -75,9 +99,10 @@ internal sealed class WorkerJudge
             return;
         }
 
-        // Several copies at once are never excused, because each can wait for the disk to show the one before.
-        var arriving = storm.ActiveShards.Where(shard => shard.Move?.TargetId == process.Id);
-        if (arriving.ToArray() is [var only] && IsSizeUnknown(only, process))
+        // Of several copies at once, each can wait for the disk to show the one before. So one alone must be too large.
+        var arriving = storm.ActiveShards.Where(shard => shard.Move?.TargetId == process.Id).ToArray();
+        if (arriving.Any(shard => IsSizeUnknown(shard, process)
+            && (arriving.Length == 1 || storm.Groups.CountVectors(shard.Id, process.Id) > worker.Profile.DiskVectors)))
         {
             storm.Allow(Excuse.UnknownSize);
             return;

@@ -44,7 +44,9 @@ internal sealed partial class DiskSpaceDecider : IDecider
             return Verdict.No;
         }
 
-        if (WouldOverflow(context, request.Worker, request.Shard!, kind))
+        // A shard that lacks a replica cannot wait on a mere estimate, so it avoids a worker only for a better one.
+        if (WouldOverflow(context, request.Worker, request.Shard!, kind)
+            && (!MoveCounts.IsRepair(kind) || HasRoomierTarget(request)))
         {
             return Verdict.No;
         }
@@ -91,11 +93,16 @@ internal sealed partial class DiskSpaceDecider : IDecider
         return Math.Max(highWaterMark - BalancingMarginMilliPercent, highWaterMark / 2);
     }
 
+    private static bool HasRoomierTarget(PlacementRequest request) =>
+        request.Context.GetMatchingWorkers(request.Shard!).EligibleWorkers.Any(other =>
+            IsDiskSizeKnown(other)
+            && !WouldOverflow(request.Context, other, request.Shard!, request.Kind!.Value)
+            && DeciderChain.EvaluateShard(request with { Worker = other }) != Verdict.No);
+
     // A full disk ends a worker, so this holds even for a move that has no other to wait for.
-    // A shard that lacks a replica cannot wait on a mere estimate.
     private static bool WouldOverflow(PlacementContext context, Worker worker, Shard shard, MoveKind kind)
     {
-        if (context.State.FeatureLevel < Level14.DiskEstimates || !IsDiskSizeKnown(worker) || MoveCounts.IsRepair(kind))
+        if (context.State.FeatureLevel < Level14.DiskEstimates || !IsDiskSizeKnown(worker))
         {
             return false;
         }
