@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Health.Advice;
-using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 using Vectron.PlacementDriver.StateMachine.Pools;
@@ -56,7 +55,7 @@ public sealed record PoolDisks(
     private static ulong FindFullestId(IPlacementState state, Worker[] workers, Shard[] shards)
     {
         var index = new WorkerIndex(workers);
-        var held = new (double Bytes, int Replicas)[workers.Length];
+        var held = new (Int128 Bytes, int Replicas)[workers.Length];
         foreach (var shard in shards)
         {
             var bytes = ReplicaSize.GetReportedBytes(state, shard);

@@ -46,6 +46,7 @@ public sealed record SetCollectionPlacement(
         return (lists with { Pool = Placement.Pool ?? collection.Placement.Pool }).Normalize();
     }
 
+    /// <inheritdoc/>
     public override int GetRequiredFeatureLevel()
     {
         if (Placement.Pool is not null || ForcesPool is not null)

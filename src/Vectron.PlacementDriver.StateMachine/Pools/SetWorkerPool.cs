@@ -25,10 +25,13 @@ public sealed record SetWorkerPool(string Pool, ImmutableArray<string> Workers, 
     private const int MaxPools = 1_000;
     private const int MaxMembers = 10_000;
 
+    /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => Level14.Pools;
 
+    /// <inheritdoc/>
     public override int EstimateBytes() => base.EstimateBytes() + Workers.Sum(worker => worker.Length + 3);
 
+    /// <inheritdoc/>
     public override string? Validate()
     {
         if (Workers.IsDefaultOrEmpty || Workers.Length > MaxWorkers)

@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Goals;
 using Vectron.PlacementDriver.Planning.Pools;
-using Vectron.PlacementDriver.Planning.Scheduling;
 using Vectron.PlacementDriver.Planning.Sizes;
 using Vectron.PlacementDriver.Planning.Warnings;
 using Vectron.PlacementDriver.StateMachine.Collections;

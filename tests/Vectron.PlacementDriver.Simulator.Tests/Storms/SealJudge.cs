@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Simulator.Cluster;
 using Vectron.PlacementDriver.StateMachine.Shards;
 
 namespace Vectron.PlacementDriver.Simulator.Tests.Storms;
