@@ -69,6 +69,8 @@ public sealed class ReleasedStateTests
             RemoveSettingsFromHistory(releasedResponses, responses);
         }
 
+        RemoveWhatFiltersNowAdd(releasedResponses, responses);
+
         var differences = JsonSubset.FindDifferences(releasedResponses, responses).ToArray();
         differences.Should().BeEmpty("data written by the released program must be read without any loss");
     }
@@ -166,6 +168,24 @@ public sealed class ReleasedStateTests
             releasedResponses[$$"""ListWorkersForCollection { "collection": "{{shard.Collection}}" }"""]?.AsObject()
                 .Remove("grpcAddresses");
         }
+    }
+
+    // A filter now also finds the entries of other subjects that involve its object, such as a worker's moves.
+    private static void RemoveWhatFiltersNowAdd(JsonNode releasedResponses, JsonNode responses)
+    {
+        foreach (var (call, released) in releasedResponses.AsObject())
+        {
+            if (call.StartsWith("GetHistory { \"", StringComparison.Ordinal)
+                && released is JsonObject
+                && responses[call]?["entries"] is JsonArray entries)
+            {
+                var releasedEntries = released["entries"]?.AsArray() ?? [];
+                entries.RemoveAll(entry => !releasedEntries.Any(each => Identify(each!) == Identify(entry!)));
+            }
+        }
+
+        static (string?, string?, string?) Identify(JsonNode entry) =>
+            ((string?)entry["revision"], (string?)entry["subject"], (string?)entry["shardId"]);
     }
 
     // The history now also lists the changes of settings. On a full page, they take the places of the oldest events.

@@ -49,8 +49,8 @@ public sealed class StormTests
 
     [Fact]
     public void KnownFailures_EachHasAShrunkStorm() =>
-        Directory.GetFiles(FilesFolder).Select(path => ReadFile(path).Cluster.About)
-            .Should().Contain(KnownFailures.All);
+        KnownFailures.All.Except(Directory.GetFiles(FilesFolder).Select(path => ReadFile(path).Cluster.About))
+            .Should().BeEmpty();
 
     [Fact]
     public void Write_DrawnStorms_ReadsBackTheSame()
