@@ -48,6 +48,6 @@ public sealed partial class ActivityTests(Browser browser)
         fixture.BrowserErrors.Should().BeEmpty();
     }
 
-    [GeneratedRegex(@"^Deleted on 0[12]/03/2026, \S+ UTC\S* by operator/tom\.$")]
+    [GeneratedRegex(@"^Deleted on 2026-03-0[12] \S+ UTC\S* by operator/tom\.$")]
     private static partial Regex DeletionRegex();
 }

@@ -83,8 +83,7 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
 
         if (Entries.Any(entry => !entry.Outages.IsEmpty))
         {
-            yield return "An outage counts from when the driver noticed it, so it may have begun about "
-                + "unhealthy_after_ms earlier. -o json lists all its collections.";
+            yield return "-o json lists all collections of an outage.";
         }
 
         if (NamesDroppedUnixMs is { } droppedUnixMs)

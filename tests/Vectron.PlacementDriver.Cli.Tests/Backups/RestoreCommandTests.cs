@@ -56,6 +56,20 @@ public sealed class RestoreCommandTests(ClusterFixture cluster) : IAsyncLifetime
 
     [Fact]
     [Trait("Category", "Long")]
+    public async Task Restore_IntoAClusterWithPools_ReplacesThem_AndSaysSo()
+    {
+        await using var newCluster = await ProcessCluster.StartLightweightAsync(1, "-cluster-id", "9");
+        var address = newCluster.Nodes[0].Addresses.Grpc;
+        (await RunAsync(address, "pools", "add", "large", "w4.test:9191")).ExitCode.Should().Be(0);
+
+        var restore = await RunAsync(address, "restore", BackupPath, "--yes");
+
+        restore.Errors.Should().Contain("with 0 members, replace those of this cluster, with 1 member");
+        (await RunAsync(address, "pools")).Output.Should().Contain("default").And.NotContain("large");
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
     public async Task Restore_IntoANewCluster_KeepsTheClusterFrozenUntilAnOperatorEndsTheFreeze()
     {
         await using var newCluster = await ProcessCluster.StartAsync(3, "-cluster-id", "9");

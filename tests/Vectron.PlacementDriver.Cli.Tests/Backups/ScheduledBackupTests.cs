@@ -46,7 +46,11 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
 
         var oldClusterBackups = ListBackups();
         await using var newNode = await StartNodeAsync("new");
+        var oldest = oldClusterBackups.MinBy(File.GetLastWriteTimeUtc);
+        (await RunScriptAsync($"vectron-pd restore '{oldest}' --dry-run", newNode)).Errors
+            .Should().Contain("the node has a newer backup of this cluster");
         var restore = await RunScriptAsync(scripts[0], newNode);
+        restore.Errors.Should().NotContain("newer backup");
         restore.ExitCode.Should().Be(0, restore.ToString());
         (await SendHeartbeatAsync(newNode)).Message.Should().Be("[]", "the cluster is frozen");
         var unfreeze = await RunScriptAsync(scripts[1], newNode);

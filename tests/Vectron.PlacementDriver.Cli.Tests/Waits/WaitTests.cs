@@ -337,7 +337,7 @@ public sealed class WaitTests
 
     [Fact]
     [Trait("Category", "Long")]
-    public async Task PlanApply_WhenAMarkKeepsTheSource_NeedsTheOperator()
+    public async Task PlanApply_WhenAMarkKeepsTheSource_SaysThatTheMoveWasRolledBack()
     {
         await using var fixture = await StartAsync();
         await RunAsync(fixture, "settings set catch_up_wait_ms=1h");
@@ -351,8 +351,8 @@ public sealed class WaitTests
         await RunAsync(fixture, "settings set catch_up_wait_ms=1s");
 
         var run = await waiting;
-        run.ExitCode.Should().Be(7, run.ToString());
-        run.Output.Should().Contain("1 shard cannot go on without you");
+        run.ExitCode.Should().Be(5, run.ToString());
+        run.ToString().Should().Contain($"the move of shard {shard.Id} was cancelled");
     }
 
     [Fact]

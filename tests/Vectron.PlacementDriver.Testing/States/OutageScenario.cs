@@ -17,8 +17,8 @@ internal sealed class OutageScenario
     public const string Deleter = "operator/tom";
 
     // Each failure is noticed after 30 s. The first begins at 12:01, and lasts 2 min. The second lasts 3 min.
-    public const string FirstLength = "1 min 35 s";
-    public const string SecondLength = "2 min 35 s";
+    public const string FirstLength = "2 min 5 s";
+    public const string SecondLength = "3 min 5 s";
 
     private const long MinuteMs = 60_000;
     private const long StepMs = 5_000;
