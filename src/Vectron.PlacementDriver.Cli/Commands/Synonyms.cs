@@ -8,7 +8,8 @@ internal static class Synonyms
     private const string Show = "(?:get|list|ls|show|describe)";
     private const string Verbs = $"{Show}|create|delete|remove|rm|add|set|drain|undrain|uncordon";
     private const string Subjects =
-        "(?:member|node|worker|collection|shard|move|pool|setting|backup)s?|leader|placement|scheduling|history|status|plan";
+        "(?:member|node|worker|collection|shard|move|pool|setting|backup)s?"
+        + "|leader|placement|scheduling|history|status|plan";
 
     // A pattern matches only at the start of the command line. Each rule applies to the result of the previous rule,
     // so the order matters: "get nodes" becomes "nodes get", then "members get", and at last "members".

@@ -25,7 +25,9 @@ public sealed record SizeForecast(ImmutableArray<SizeForecast.Row> Workers, Immu
 
     private static readonly SpreadDecider Spread = new();
 
-    /// <summary>Predicts a drain, a decommission or a change of pools. Balancing may even out the result later.</summary>
+    /// <summary>
+    /// Predicts a drain, a decommission or a change of pools. Balancing may even out the result later.
+    /// </summary>
     public static SizeForecast Of(PlacementSnapshot before, PlacementSnapshot after, CancellationToken token)
     {
         var shardIds = FindAffectedShards(before, after);

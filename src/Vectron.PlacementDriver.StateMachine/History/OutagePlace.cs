@@ -6,7 +6,9 @@ using Vectron.PlacementDriver.StateMachine.Workers;
 
 namespace Vectron.PlacementDriver.StateMachine.History;
 
-/// <summary>Names the host or zone that all workers of an outage share, unless all other workers share it too.</summary>
+/// <summary>
+/// Names the host or zone that all workers of an outage share, unless all other workers share it too.
+/// </summary>
 internal static class OutagePlace
 {
     /// <summary>Returns words such as "in zone 'a'"; null for none.</summary>

@@ -16,7 +16,8 @@ internal static partial class EnglishMessages
         (MessageCode.TooManyPools, "a cluster may have at most {0} pools besides the default one"),
         (MessageCode.TooManyPoolMembers, "all pools but the default one may have at most {0} members together"),
         (MessageCode.RetiredWorkerInNoPool, "worker {0} is retired. If you mean its raft address, give {1}"),
-        (MessageCode.SearchOnlyWorkerInNoPool, "worker {0} is search-only: it copies all collections, and is in no pool"),
+        (MessageCode.SearchOnlyWorkerInNoPool,
+            "worker {0} is search-only: it copies all collections, and is in no pool"),
         (MessageCode.MemberNamedByGrpcAddress,
             "{0} is the gRPC address of worker {1}: give its id, or its raft address {2}"),
 

@@ -52,7 +52,9 @@ internal sealed partial class PlacementDraft
         }
     }
 
-    /// <summary>Adds an event about a worker's copies. Its message gets the worker, their number and the first.</summary>
+    /// <summary>
+    /// Adds an event about a worker's copies. Its message gets the worker, their number and the first.
+    /// </summary>
     public void AddCopyEntry(MessageCode code, ulong workerId, IReadOnlyList<ulong> shardIds, bool isHarmless = false)
     {
         var message = code.With(workerId, shardIds.Count, shardIds[0]);

@@ -123,7 +123,8 @@ public sealed partial record Worker
     /// Returns the time at which the given assigned shard was first missing from the running shards in the worker's
     /// heartbeats; 0 if the last heartbeat reported the shard as running.
     /// </summary>
-    public long GetStoppedSinceUnixMs(ulong shardId) => IShardKeyed.Find(StoppedShards.AsSpan(), shardId)?.SinceUnixMs ?? 0;
+    public long GetStoppedSinceUnixMs(ulong shardId) =>
+        IShardKeyed.Find(StoppedShards.AsSpan(), shardId)?.SinceUnixMs ?? 0;
 
     /// <summary>A shard's entry in <see cref="Lags"/>; null for none.</summary>
     internal LagRecord? FindLag(ulong shardId) => Lags is { } lags ? IShardKeyed.Find(lags.AsSpan(), shardId) : null;

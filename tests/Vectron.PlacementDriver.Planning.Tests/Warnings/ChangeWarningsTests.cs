@@ -115,7 +115,8 @@ public sealed class ChangeWarningsTests
 
     [Fact]
     public void HigherReplicationFactor_ThatStillSurvivesAZoneFailure_HasNoWarning() => new Fleet("a b c a b c").CreateCollection()
-        .ApplyAndGetWarnings(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: false)).Should().BeEmpty();
+        .ApplyAndGetWarnings(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: false))
+            .Should().BeEmpty();
 
     [Theory]
     [InlineData(FleetKind.Today, FleetKind.Today)]

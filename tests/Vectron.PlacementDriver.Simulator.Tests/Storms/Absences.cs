@@ -21,7 +21,9 @@ internal sealed class Absences(StormRun storm)
     public static bool IsConnected(WorkerProcess? process) =>
         process is { IsUp: true, IsCutOff: false, Worker: { IsListening: true, IsIsolated: false } };
 
-    /// <summary>Whether the driver counts a worker as down, or did so when it gave an order that is under way.</summary>
+    /// <summary>
+    /// Whether the driver counts a worker as down, or did so when it gave an order that is under way.
+    /// </summary>
     public bool WasJustDown(ulong workerId) => storm.State.FindWorker(workerId) is { IsDown: true }
         || (downAt.TryGetValue(workerId, out var at) && storm.Now - at <= StormRun.NoticeTime);
 

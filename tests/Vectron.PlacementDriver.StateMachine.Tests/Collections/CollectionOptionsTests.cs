@@ -7,7 +7,8 @@ namespace Vectron.PlacementDriver.StateMachine.Tests.Collections;
 /// <summary>Tests collection options. Workers 1 to 4 are in zone "east", and workers 5 and 6 are in zone "west".</summary>
 public sealed class CollectionOptionsTests
 {
-    private static readonly CollectionOptions NoOptions = new(0, 0, CollectionPlacement.Default, DeleteProtected: false, Forced: false);
+    private static readonly CollectionOptions NoOptions =
+        new(0, 0, CollectionPlacement.Default, DeleteProtected: false, Forced: false);
 
     private readonly TestCluster cluster = new();
 

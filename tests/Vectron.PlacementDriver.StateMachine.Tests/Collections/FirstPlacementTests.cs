@@ -75,7 +75,8 @@ public sealed class FirstPlacementTests
         int factor, string newWorkers, int expectedReplicas)
     {
         var fleet = new Fleet("a").CreateCollection();
-        fleet.Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: true)).IsAccepted.Should().BeTrue();
+        fleet.Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: true))
+            .IsAccepted.Should().BeTrue();
 
         fleet.AddWorkers(newWorkers).RunMinutes(30);
 

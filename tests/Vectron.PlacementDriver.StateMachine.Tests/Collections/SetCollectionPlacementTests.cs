@@ -27,12 +27,14 @@ public sealed class SetCollectionPlacementTests
     public void ReplicationFactor_RaisedThenLowered_AddsThenRemovesReplicas()
     {
         var (cluster, workers) = MoveTestCluster.Create(6);
-        cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: false)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new SetCollectionPlacement("docs", 5, CollectionPlacement.Default, Forced: false))
+            .IsAccepted.Should().BeTrue();
         workers.RunFor(3_600_000);
         cluster.ShouldBeHealthy(workers);
         cluster.Current.Shards.Values.Should().OnlyContain(shard => shard.Replicas.Length == 5);
 
-        cluster.Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Default, Forced: false)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Default, Forced: false))
+            .IsAccepted.Should().BeTrue();
         workers.RunFor(3_600_000);
 
         cluster.ShouldBeHealthy(workers);
@@ -52,7 +54,8 @@ public sealed class SetCollectionPlacementTests
 
         cluster.CreateCollection("docs").IsAccepted.Should().BeTrue();
         var workers = new SimulatedWorkers(cluster).Bootstrap();
-        cluster.Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Default, Forced: false)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Default, Forced: false))
+            .IsAccepted.Should().BeTrue();
         workers.RunFor(3_600_000);
 
         cluster.ShouldBeHealthy(workers);
@@ -89,7 +92,8 @@ public sealed class SetCollectionPlacementTests
     {
         var (cluster, _) = MoveTestCluster.Create(3);
 
-        var outcome = cluster.Apply(new SetCollectionPlacement("docs", replicationFactor, CollectionPlacement.Default, isForced));
+        var outcome =
+            cluster.Apply(new SetCollectionPlacement("docs", replicationFactor, CollectionPlacement.Default, isForced));
 
         outcome.Reason.Should().Be(RejectionReason.InvalidArgument);
         outcome.Message.Should().StartWith(expectedError);
@@ -100,13 +104,15 @@ public sealed class SetCollectionPlacementTests
     {
         var (cluster, _) = MoveTestCluster.Create(3);
 
-        cluster.Apply(new SetCollectionPlacement("docs", 2, CollectionPlacement.Default, Forced: true)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new SetCollectionPlacement("docs", 2, CollectionPlacement.Default, Forced: true))
+            .IsAccepted.Should().BeTrue();
 
         cluster.Current.Collections["docs"].ReplicationFactor.Should().Be(2);
     }
 
     [Fact]
     public void Apply_UnknownCollection_ReturnsNotFound() =>
-        TestCluster.WithWorkers(3).Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Default, Forced: false))
+        TestCluster.WithWorkers(3)
+            .Apply(new SetCollectionPlacement("docs", 3, CollectionPlacement.Default, Forced: false))
             .Reason.Should().Be(RejectionReason.NotFound);
 }

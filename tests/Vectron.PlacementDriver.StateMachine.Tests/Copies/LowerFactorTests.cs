@@ -330,7 +330,10 @@ public sealed class LowerFactorTests
     }
 
     private void SetFactor(int factor, bool? acceptsLoss = null) =>
-        Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: false) { AcceptsLoss = acceptsLoss }).IsAccepted.Should().BeTrue();
+        Cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: false)
+        {
+            AcceptsLoss = acceptsLoss,
+        }).IsAccepted.Should().BeTrue();
 
     // No member ever reports a lag, so any of them may have missed these writes.
     private void WriteUnseen(ulong count) => fixture.ReportAppliedIndex(index += count, 1, 2, 3);

@@ -255,7 +255,8 @@ public sealed class ProvenRemovalTests
     private string[] FindingNames() => [.. HealthReport.Of(cluster.Current).Findings.Select(finding => finding.CheckName)];
 
     private void SetFactor(int factor) =>
-        cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: false)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new SetCollectionPlacement("docs", factor, CollectionPlacement.Default, Forced: false))
+            .IsAccepted.Should().BeTrue();
 
     private CommandOutcome StartMove(MoveKind kind, ulong sourceId, ulong targetId) =>
         cluster.Apply(new StartMoves([new MoveStart(1, kind, sourceId, targetId, Shard.Epoch, CodedMessage.FromText("why"))]));

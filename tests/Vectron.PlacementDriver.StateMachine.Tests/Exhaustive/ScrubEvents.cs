@@ -35,7 +35,8 @@ internal static class ScrubEvents
     public static void RequestFactor(World world, int factor)
     {
         world.Rules.HasFreshScrub &= world.Shard.ReplicationFactor == factor;
-        world.Apply(new SetCollectionPlacement(World.CollectionName, factor, CollectionPlacement.Default, Forced: true));
+        world.Apply(
+            new SetCollectionPlacement(World.CollectionName, factor, CollectionPlacement.Default, Forced: true));
     }
 
     /// <summary>Compares the copies, if all of them answer. Like the real scrub, it reads known differences again.</summary>

@@ -56,7 +56,8 @@ public sealed class DrainCheckTests
     public void Drain_OfAWorkerWithSurplusReplicas_NeedsNoTarget()
     {
         var (cluster, workers) = MoveTestCluster.Create(3, SingleShardSettings);
-        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false)).IsAccepted.Should().BeTrue();
+        cluster.Apply(new SetCollectionPlacement("docs", 1, CollectionPlacement.Default, Forced: false))
+            .IsAccepted.Should().BeTrue();
 
         cluster.Apply(new DrainWorker(1)).IsAccepted.Should().BeTrue();
 

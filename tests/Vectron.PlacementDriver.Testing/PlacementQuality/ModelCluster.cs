@@ -57,7 +57,10 @@ public sealed class ModelCluster
     public void CreateCollection(int shardCount)
     {
         var name = FormattableString.Invariant($"collection-{State.Collections.Count}");
-        Apply(new CreateCollection(name, 4, Distance.Cosine) { Options = new CollectionOptions(shardCount, ReplicationFactor, CollectionPlacement.Default, false, false) });
+        Apply(new CreateCollection(name, 4, Distance.Cosine)
+        {
+            Options = new CollectionOptions(shardCount, ReplicationFactor, CollectionPlacement.Default, false, false),
+        });
         var started = GetShards(State.Collections[name]).Select(shard => KeyValuePair.Create(shard.Id, shard with { Bootstrapped = true, LeaderId = shard.Replicas[0] }));
         machine.Restore(State with
         {

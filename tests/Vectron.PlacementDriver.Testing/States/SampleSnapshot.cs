@@ -50,7 +50,10 @@ internal static class SampleSnapshot
     {
         var cluster = TestCluster.WithOneShard(featureLevel: Level3.MarkedCopies);
         cluster.Apply(new UpdateSettings([new SettingValue("reserve_spare_worker", 1)]));
-        cluster.Apply(new CreateCollection("kept", 4, Distance.Dot) { Options = new(1, 1, CollectionPlacement.Default, DeleteProtected: true, Forced: false) });
+        cluster.Apply(new CreateCollection("kept", 4, Distance.Dot)
+        {
+            Options = new(1, 1, CollectionPlacement.Default, DeleteProtected: true, Forced: false),
+        });
         cluster.ReportLeaders();
         cluster.Apply(new MarkCopies(3, [1], ["a"]));
         cluster.Apply(new SetWorkerMaintenance(2, cluster.UnixMs + 1));

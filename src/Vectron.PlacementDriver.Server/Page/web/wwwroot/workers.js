@@ -71,8 +71,8 @@ export function Workers() {
   const [search, setSearch] = bindParameter("find");
   const searchText = search.trim().toLowerCase();
   const rows = [...store.workers.values()].filter(worker => !searchText
-    || `${worker.id} ${worker.grpc} ${worker.raft} ${formatWorkerStatus(worker)} ${formatLocation(worker)} ${worker.pool}`
-      .toLowerCase().includes(searchText));
+    || [worker.id, worker.grpc, worker.raft, formatWorkerStatus(worker), formatLocation(worker), worker.pool]
+      .join(" ").toLowerCase().includes(searchText));
   const columns = getColumns(rows, useIsNarrowScreen());
   return html`
     <${Pools} />
