@@ -39,7 +39,7 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
             return (SendResult.NotAppended, null);
         }
 
-        var skip = Restarts.PlanSkip();
+        var skip = Restarts.PlanSkip(term);
         var (result, applied) = await AppendAsync(proposals, skip, term, cancellationToken);
         if (applied is not null)
         {

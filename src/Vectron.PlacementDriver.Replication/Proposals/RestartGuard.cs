@@ -13,6 +13,9 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// </summary>
 internal sealed class RestartGuard(RaftNode node, Func<PlacementSnapshot> getState)
 {
+    private readonly Lock gate = new();
+    private (long Term, SkipIdsAfterRestart Skip)? planned;
+
     /// <summary>Notes that this node has founded the cluster, which therefore has no older data.</summary>
     public void RecordFounding() => node.Local.HasUnusedShardIds = true;
 
@@ -37,7 +40,19 @@ internal sealed class RestartGuard(RaftNode node, Func<PlacementSnapshot> getSta
     }
 
     /// <summary>Returns the command to put in front.</summary>
-    public SkipIdsAfterRestart PlanSkip() => new(getState().NextShardId);
+    /// <remarks>Racing entries get the same one, because the state may already show the skip of the first.</remarks>
+    public SkipIdsAfterRestart PlanSkip(long term)
+    {
+        lock (gate)
+        {
+            if (planned?.Term != term)
+            {
+                planned = (term, new SkipIdsAfterRestart(getState().NextShardId));
+            }
+
+            return planned.Value.Skip;
+        }
+    }
 
     /// <summary>Ends the guard if the applied entry has moved the counter. A refused creation has not.</summary>
     public void RecordApplied(SkipIdsAfterRestart skip)
@@ -45,6 +60,12 @@ internal sealed class RestartGuard(RaftNode node, Func<PlacementSnapshot> getSta
         if (getState().NextShardId != skip.NextShardId)
         {
             node.Local.HasUnusedShardIds = true;
+            return;
+        }
+
+        lock (gate)
+        {
+            planned = null;
         }
     }
 }
