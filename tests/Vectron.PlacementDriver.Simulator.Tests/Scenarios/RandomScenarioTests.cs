@@ -14,7 +14,6 @@ namespace Vectron.PlacementDriver.Simulator.Tests.Scenarios;
 /// cannot (<see cref="ScenarioVerdict"/>). A failing seed is printed with its scenario, which can be saved to a file and
 /// replayed.
 /// </summary>
-[Trait("Subject", "Copies")]
 public sealed class RandomScenarioTests(ITestOutputHelper output)
 {
     private const int QuickTestSeedCount = 1;

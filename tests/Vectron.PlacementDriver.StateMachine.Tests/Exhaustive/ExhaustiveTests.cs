@@ -9,7 +9,6 @@ using Xunit.Abstractions;
 namespace Vectron.PlacementDriver.StateMachine.Tests.Exhaustive;
 
 /// <summary>Checks <see cref="SafetyRules"/> for every short sequence of events that can happen to one shard.</summary>
-[Trait("Subject", "Copies")]
 public sealed partial class ExhaustiveTests(ITestOutputHelper output)
 {
     private const int AtLevel3 = Level4.ProvenRemovals - 1;
