@@ -11,7 +11,8 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// </param>
 /// <param name="UnixMs">
 /// When the shard left the worker's assignment list, by the cluster clock. It is 0 if the move to this worker was
-/// cancelled as no longer needed, so that the worker can get the shard again without a cooldown.
+/// cancelled as no longer needed, so that the worker can get the shard again without a cooldown. For a learner,
+/// it is set back so far that the cooldown lasts only until the replica has stopped.
 /// </param>
 [method: JsonConstructor]
 public readonly record struct FormerHost(ulong WorkerId, string RaftAddress, bool WasMember, long UnixMs);

@@ -9,6 +9,9 @@ namespace Vectron.PlacementDriver.StateMachine.Moves;
 /// </summary>
 internal static class FormerHostLedger
 {
+    // Several heartbeats, of which one brings the list without the shard.
+    private const long LearnerStopMs = 30_000;
+
     /// <summary>Records a worker that was a member of the group.</summary>
     public static Shard AddFormerMember(PlacementDraft draft, Shard shard, ulong workerId) =>
         Add(draft, shard, workerId, wasMember: true, draft.ClockUnixMs);
@@ -18,8 +21,7 @@ internal static class FormerHostLedger
     {
         if (!shard.IsRemovedMember(workerId) || !shard.HasOwnNodeId(workerId))
         {
-            // A cooldown that began at time 0 is already over.
-            var cooldownSinceUnixMs = isBarred ? draft.ClockUnixMs : 0;
+            var cooldownSinceUnixMs = isBarred ? draft.ClockUnixMs : GetStartOfShortCooldown(draft, shard, workerId);
             return Add(draft, shard, workerId, wasMember: false, cooldownSinceUnixMs);
         }
 
@@ -35,6 +37,12 @@ internal static class FormerHostLedger
     /// <summary>Returns the shard without the worker's record.</summary>
     public static Shard Remove(Shard shard, ulong workerId) =>
         shard with { FormerHosts = shard.FormerHosts.RemoveAll(host => host.WorkerId == workerId) };
+
+    // A cooldown that began at time 0 is already over. But a learner must stop before it can start again as a voter.
+    private static long GetStartOfShortCooldown(PlacementDraft draft, Shard shard, ulong workerId) =>
+        draft.FeatureLevel >= Level14.PromptRollBacks && shard.BeganAsLearner(workerId)
+            ? draft.ClockUnixMs + LearnerStopMs - MoveLimits.FailureCooldownMs
+            : 0;
 
     private static Shard Add(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember, long unixMs)
     {

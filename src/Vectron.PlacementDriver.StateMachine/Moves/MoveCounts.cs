@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Workers;
 
@@ -122,7 +123,7 @@ internal sealed class MoveCounts(IPlacementState state)
         }
 
         var isDiskSizeKnown = target.Resources.DiskBytes > 0;
-        if (isDiskSizeKnown && !CanDiskShowCopy(target, shard.Move))
+        if (isDiskSizeKnown && !CanDiskShowCopy(target, shard.Move) && !IsCopyLost(shard))
         {
             AddIncoming(target.Id, shard);
         }
@@ -141,6 +142,12 @@ internal sealed class MoveCounts(IPlacementState state)
             _ = GetIncomingSize(targetId);
         }
     }
+
+    // A group that lost a disk and has no leader sends no copy, so other moves must not wait for one.
+    private bool IsCopyLost(Shard shard) =>
+        state.FeatureLevel >= Level14.DiskEstimates
+        && shard.Replicas.Any(id => state.FindWorker(id) is { IsRetired: true })
+        && !state.HasLeader(shard);
 
     private bool CanDiskShowCopy(Worker target, ShardMove? move)
     {

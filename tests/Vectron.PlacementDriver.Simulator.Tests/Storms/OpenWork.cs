@@ -20,11 +20,13 @@ internal sealed class OpenWork
 
     private readonly StormRun storm;
     private readonly Dictionary<string, int> zonesAtStart;
+    private readonly HashSet<ulong> shardIdsAtStart;
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> givenUpEarly = [];
 
     public OpenWork(StormRun storm)
     {
         this.storm = storm;
+        shardIdsAtStart = [.. storm.ActiveShards.Select(shard => shard.Id)];
         zonesAtStart = storm.ActiveShards.GroupBy(shard => shard.Collection).ToDictionary(
             shards => shards.Key, shards => shards.Min(shard => CountZones(storm.State, shard.Replicas)));
         storm.Run.Applied += NoteRollBacks;
@@ -195,7 +197,12 @@ internal sealed class OpenWork
 
     private bool HasWorseSpread(Shard shard)
     {
-        var reachableIds = shard.Replicas.Union(Usable.Where(each => CanJoin(each, shard)).Select(each => each.Id));
+        // Only a worker that supports splits can read the log of a successor.
+        var isSuccessor = !shardIdsAtStart.Contains(shard.Id);
+        var reachableIds = Usable
+            .Where(each => CanJoin(each, shard) && (each.Worker.Profile.SupportsSplits || !isSuccessor))
+            .Select(each => each.Id)
+            .Union(shard.Replicas);
         var possible = Math.Min(shard.ReplicationFactor, CountZones(storm.State, reachableIds));
         var wanted = Math.Min(possible, zonesAtStart.GetValueOrDefault(shard.Collection));
         return CountZones(storm.State, shard.Replicas) < wanted;
