@@ -197,10 +197,10 @@ internal sealed class OpenWork
 
     private bool HasWorseSpread(Shard shard)
     {
-        // Only a worker that supports splits can read the log of a successor.
-        var isSuccessor = !shardIdsAtStart.Contains(shard.Id);
+        // Only a worker that supports splits can read the log of a successor, or of a split that was called off.
+        var hasSplitLog = !shardIdsAtStart.Contains(shard.Id) || shard.ReshapeFailedUnixMs > 0;
         var reachableIds = Usable
-            .Where(each => CanJoin(each, shard) && (each.Worker.Profile.SupportsSplits || !isSuccessor))
+            .Where(each => CanJoin(each, shard) && (each.Worker.Profile.SupportsSplits || !hasSplitLog))
             .Select(each => each.Id)
             .Union(shard.Replicas);
         var possible = Math.Min(shard.ReplicationFactor, CountZones(storm.State, reachableIds));
