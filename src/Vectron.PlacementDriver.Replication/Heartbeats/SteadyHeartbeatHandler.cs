@@ -69,7 +69,7 @@ internal sealed class SteadyHeartbeatHandler
             return null;
         }
 
-        var confirmedState = await leadershipChecks.JoinAsync(CancellationToken.None);
+        var confirmedState = await ConfirmStateAsync();
         if (confirmedState is null)
         {
             return null;
@@ -179,6 +179,13 @@ internal sealed class SteadyHeartbeatHandler
         }
     }
 
+    // A single node's check needs no message, so sharing it would cost more than it saves. If that check has to wait
+    // after all, the heartbeat joins a shared one, which counts the wait as a delay.
+    private Task<PlacementSnapshot?> ConfirmStateAsync() =>
+        node.HasOneMember && GetConfirmedStateAsync() is { IsCompleted: true } ownCheck
+            ? ownCheck
+            : leadershipChecks.JoinAsync(CancellationToken.None);
+
     private TimeSpan GetPauseAfterCheck(int callerCount)
     {
         if (callerCount >= BusyCallerCount)
@@ -186,8 +193,7 @@ internal sealed class SteadyHeartbeatHandler
             return TimeSpan.Zero;
         }
 
-        // A single node sends no message for a check, so a longer pause would save nothing.
-        var pauseMs = node.HasOneMember ? MinPauseMs : getState().Workers.Count / WorkersPerMsOfPause;
+        var pauseMs = getState().Workers.Count / WorkersPerMsOfPause;
         return TimeSpan.FromMilliseconds(Math.Clamp(pauseMs, MinPauseMs, MaxPauseMs));
     }
 

@@ -42,7 +42,10 @@ internal sealed class StateDigests
 
         // A new cluster has nothing to compare yet, and a process's first hash is expensive enough to delay its start.
         var isNewCluster = before.ClockUnixMs == 0;
-        if (periodAfter != periodBefore && !isNewCluster)
+
+        // A single node has no other hash to compare with its own.
+        var isAlone = after.Peers.Count == 1;
+        if (periodAfter != periodBefore && !isNewCluster && !isAlone)
         {
             _ = HashAsync(after, after.AppliedIndex);
         }

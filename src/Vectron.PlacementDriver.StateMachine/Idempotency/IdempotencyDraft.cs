@@ -65,7 +65,10 @@ internal sealed class IdempotencyDraft(IdempotencyLedger initialLedger)
         }
     }
 
-    public IdempotencyLedger ToLedger() => new() { ByKey = recordsByKey.ToImmutable(), KeysOldestFirst = keysOldestFirst };
+    /// <summary>Returns the ledger with the changes. Every change replaces the queue of keys.</summary>
+    public IdempotencyLedger ToLedger() => ReferenceEquals(keysOldestFirst, initialLedger.KeysOldestFirst)
+        ? initialLedger
+        : initialLedger with { ByKey = recordsByKey.ToImmutable(), KeysOldestFirst = keysOldestFirst };
 
     private void RemoveOldest()
     {

@@ -156,13 +156,8 @@ internal sealed class ReplicaPlacer
     // Finds the workers that hold a candidate's existing shards. To limit the cost, old shards are skipped.
     private RecentPartners LoadPartners(Candidate candidate)
     {
-        var heldIds = candidate.Worker.Shards;
-        var newestIds = new ulong[Math.Min(heldIds.Count, RecentPartners.MaxReplicaSets)];
-        var position = newestIds.Length;
-        foreach (var id in heldIds.Reverse().Take(newestIds.Length))
-        {
-            newestIds[--position] = id;
-        }
+        var heldIds = candidate.Worker.ShardIds.AsSpan();
+        var newestIds = heldIds[Math.Max(0, heldIds.Length - RecentPartners.MaxReplicaSets)..].ToArray();
 
         // Most of these records are not in the processor's cache. Short, separate loops let it fetch many at once.
         var shards = Array.ConvertAll(newestIds, findShard.Invoke);

@@ -100,7 +100,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
             {
                 draft.Put(worker with
                 {
-                    Shards = worker.Shards.Union(shardIds),
+                    NewShardIds = [.. shardIds],
                     LastShard = GetLastShardAfterAdding(worker),
                     HungShards = GetHungShardsToStore(worker),
                 });

@@ -18,6 +18,18 @@ internal sealed class ShardIdSet(ImmutableSortedSet<ulong> tree)
 
     public ImmutableArray<ulong> Ascending => ImmutableCollectionsMarshal.AsImmutableArray(array ??= [.. tree]);
 
+    /// <summary>Adds the ids of new shards. Extending the array costs less than reading the whole tree again.</summary>
+    public ShardIdSet AddNew(ulong[] ids)
+    {
+        var added = new ShardIdSet(tree.Union(ids));
+        if (array is not null && ids.Min() > tree.Max)
+        {
+            added.array = [.. array, .. ids.Order()];
+        }
+
+        return added;
+    }
+
     /// <summary>Compares the trees by reference, as <see cref="Worker"/> does with all its collections.</summary>
     public override bool Equals(object? obj) => obj is ShardIdSet other && ReferenceEquals(tree, other.Tree);
 

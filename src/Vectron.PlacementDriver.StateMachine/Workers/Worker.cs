@@ -134,6 +134,12 @@ public sealed partial record Worker
         init => shards = ReferenceEquals(value, shards.Tree) ? shards : new ShardIdSet(value);
     }
 
+    /// <summary>Adds new shards to <see cref="Shards"/>.</summary>
+    internal ulong[] NewShardIds
+    {
+        init => shards = shards.AddNew(value);
+    }
+
     /// <summary>The <see cref="Shards"/> whose collection was deleted, ascending.</summary>
     public ImmutableSortedSet<ulong> RetiringShards { get; init; } = [];
 

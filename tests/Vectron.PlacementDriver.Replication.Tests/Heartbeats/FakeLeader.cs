@@ -18,7 +18,7 @@ internal sealed class FakeLeader(PlacementStateMachine machine) : IConsensus
 
     public bool IsLeader => true;
 
-    public bool HasOneMember => false;
+    public bool HasOneMember { get; init; }
 
     public long LeadershipTerm => 1;
 

@@ -62,6 +62,30 @@ public sealed class SteadyHeartbeatHandlerTests
         forwarded.Index.Should().Be(isSteady ? 1 : 2, "a heartbeat that a follower forwards is handled like one sent directly to the leader");
     }
 
+    [Fact]
+    public async Task Heartbeat_OnASingleNode_IsAnsweredWithoutAWait()
+    {
+        var heartbeats = CreateSingleNode(proof: Task.FromResult<long?>(0));
+
+        var answer = heartbeats.TryAnswerAsync(heartbeat, key: null);
+
+        answer.IsCompleted.Should().BeTrue();
+        (await answer).Should().NotBeNull();
+    }
+
+    [Fact]
+    public async Task Heartbeat_OnASingleNodeThatStalls_WaitsForTheCheck()
+    {
+        var proof = new TaskCompletionSource<long?>();
+        var heartbeats = CreateSingleNode(proof.Task);
+
+        var answer = heartbeats.TryAnswerAsync(heartbeat, key: null);
+        answer.IsCompleted.Should().BeFalse();
+        proof.SetResult(null);
+
+        (await answer).Should().BeNull("the node could not prove that it leads");
+    }
+
     // The known worker's registration puts its buffered heartbeat into the entry, and that outcome belongs to no caller.
     [Fact]
     public async Task ForwardedBatch_OfHeartbeatsAndWrites_HasTheOutcomesInOrder()
@@ -157,5 +181,13 @@ public sealed class SteadyHeartbeatHandlerTests
         var (node, clock, buffer) = (new FakeLeader(machine), new ClusterClock(time, () => machine.Current.ClockUnixMs), new HeartbeatBuffer());
         var heartbeats = new SteadyHeartbeatHandler(node, () => machine.Current, clock, buffer, TimeProvider.System);
         return (buffer, heartbeats, new ForwardedProposalHandler(new BatchCommitter(node, clock, () => machine.Current, buffer), heartbeats));
+    }
+
+    private SteadyHeartbeatHandler CreateSingleNode(Task<long?> proof)
+    {
+        var time = new SettableTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(LastHeartbeatUnixMs));
+        var node = new FakeLeader(machine) { HasOneMember = true, Proof = proof };
+        var clock = new ClusterClock(time, () => machine.Current.ClockUnixMs);
+        return new SteadyHeartbeatHandler(node, () => machine.Current, clock, new HeartbeatBuffer(), time);
     }
 }

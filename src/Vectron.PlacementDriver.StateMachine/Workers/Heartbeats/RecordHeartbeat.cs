@@ -103,6 +103,8 @@ public sealed record RecordHeartbeat(
     /// <summary>Applies the heartbeat. The cost depends only on the worker's shards, not on the cluster's size.</summary>
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
+        _ = ShardPrefetch.Run(draft, WorkerId);
+
         // These checks come first, because even a rejected heartbeat can show a lost state or freeze the cluster.
         var oldWorkerRejection = LostStateEvidence.ApplyHeartbeat(draft, this);
         var showsLaterState = FreezeEvidence.FreezeIfOutdated(draft, this);
