@@ -10,6 +10,12 @@ namespace Vectron.PlacementDriver.Planning.Pools;
 /// <param name="Disks">Null unless every worker that stays measures its disk.</param>
 public sealed record PoolCapacity(Pool Pool, DataSize? Size, PoolDisks? Disks)
 {
+    /// <summary>Whether the other workers have room for the replicas of the fullest; null if unknown.</summary>
+    public bool? HasSpareRoom => Disks is null ? null : Disks.FreeBytesAfterLoss is not null;
+
+    /// <summary>The pool's registered workers, without the retired ones.</summary>
+    public IEnumerable<ulong> WorkerIds => Pool.Workers.Where(worker => !worker.IsRetired).Select(worker => worker.Id);
+
     /// <summary>Measures all pools, in the order of <see cref="Pool.List"/>.</summary>
     public static ImmutableArray<PoolCapacity> List(PlacementSnapshot snapshot)
     {

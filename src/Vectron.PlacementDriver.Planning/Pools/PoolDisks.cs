@@ -18,8 +18,6 @@ namespace Vectron.PlacementDriver.Planning.Pools;
 public sealed record PoolDisks(
     long UsedBytes, long LimitBytes, long FreeBytes, ulong FullestWorkerId, long? FreeBytesAfterLoss)
 {
-    private const int WholeDiskMilliPercent = 100_000;
-
     /// <summary>Returns null for a pool without workers, and if a disk is unknown.</summary>
     internal static PoolDisks? Of(PlacementContext context, Pool pool)
     {
@@ -45,8 +43,7 @@ public sealed record PoolDisks(
             || worker is { Shards.IsEmpty: true, State: WorkerState.Ready, Load.DiskMilliPercent: 0 });
 
     private static long GetBytes(Worker worker, int milliPercent) =>
-        (long)((Int128)worker.Resources.DiskBytes * Math.Clamp(milliPercent, 0, WholeDiskMilliPercent)
-            / WholeDiskMilliPercent);
+        DiskEstimator.GetBytes(worker, Math.Max(milliPercent, 0));
 
     private static long Sum(IEnumerable<long> bytes) =>
         bytes.Aggregate(0L, (sum, each) => sum + Math.Min(each, long.MaxValue - sum));

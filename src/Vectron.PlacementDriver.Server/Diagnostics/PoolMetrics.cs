@@ -23,7 +23,7 @@ internal sealed class PoolMetrics
             "has_spare_room",
             unit: null,
             "1 if a pool's other workers have room for the replicas of its fullest one.",
-            pool => pool.Disks is { } disks ? Convert.ToInt64(disks.FreeBytesAfterLoss is not null) : null);
+            pool => pool.HasSpareRoom is { } hasRoom ? Convert.ToInt64(hasRoom) : null);
 
         void Add(string name, string? unit, string description, Func<PoolCapacity, long?> getFigure) =>
             meter.CreateObservableGauge(

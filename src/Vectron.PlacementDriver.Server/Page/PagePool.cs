@@ -17,11 +17,11 @@ internal sealed record PagePool(
     /// <summary>Describes a pool.</summary>
     public static PagePool Of(PoolCapacity capacity) => new(
         capacity.Pool.Name,
-        capacity.Pool.Workers.Count(worker => !worker.IsRetired),
+        capacity.WorkerIds.Count(),
         capacity.Pool.UnregisteredAddresses.Count,
         capacity.Pool.Collections.Count,
         capacity.Size?.Vectors,
         capacity.Size?.Bytes,
         capacity.Disks?.FreeBytes,
-        capacity.Disks is { } disks ? disks.FreeBytesAfterLoss is not null : null);
+        capacity.HasSpareRoom);
 }

@@ -14,7 +14,8 @@ internal sealed class DiskEstimator(IPlacementState state)
     /// <summary>On a real worker, a vector takes up to about this many times its own bytes.</summary>
     public const int MaxPlausibleOverhead = 4;
 
-    private const int WholeDiskMilliPercent = 100_000;
+    /// <summary>A whole disk, in thousandths of a percent.</summary>
+    public const int WholeDiskMilliPercent = 100_000;
 
     // Each sum reads all shards of its worker.
     private readonly SortedDictionary<ulong, long> vectorBytesByWorkerId = [];
@@ -48,8 +49,11 @@ internal sealed class DiskEstimator(IPlacementState state)
     public long GetOtherBytes(Worker worker) =>
         (long)Int128.Max(0, GetUsedBytes(worker) - ((Int128)MaxPlausibleOverhead * GetVectorBytes(worker)));
 
-    private static long GetUsedBytes(Worker worker) =>
-        (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / WholeDiskMilliPercent);
+    /// <summary>The size of a part of a worker's disk.</summary>
+    public static long GetBytes(Worker worker, int milliPercent) =>
+        (long)((Int128)worker.Resources.DiskBytes * milliPercent / WholeDiskMilliPercent);
+
+    private static long GetUsedBytes(Worker worker) => GetBytes(worker, worker.Load.DiskMilliPercent);
 
     private static long? NullIfZero(long bytes) => bytes > 0 ? bytes : null;
 

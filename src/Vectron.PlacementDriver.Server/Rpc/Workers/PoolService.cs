@@ -32,7 +32,7 @@ internal sealed class PoolService(StateReader reader, CommandProposer proposer)
     private static PoolDescription Describe(PoolCapacity capacity) => new()
     {
         Name = capacity.Pool.Name,
-        WorkerIds = { capacity.Pool.Workers.Where(worker => !worker.IsRetired).Select(worker => worker.Id) },
+        WorkerIds = { capacity.WorkerIds },
         UnregisteredAddresses = { capacity.Pool.UnregisteredAddresses },
         Collections = capacity.Pool.Collections.Count,
         Size = StateMessages.Of(capacity.Size),

@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.StateMachine.Placement.Deciders;
 internal sealed partial class DiskSpaceDecider : IDecider
 {
     private const int BalancingMarginMilliPercent = 5_000;
-    private const int WholeDiskMilliPercent = 100_000;
+    private const int WholeDiskMilliPercent = DiskEstimator.WholeDiskMilliPercent;
 
     /// <inheritdoc/>
     public string Name => "disk-space";
