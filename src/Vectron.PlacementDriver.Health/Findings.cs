@@ -33,6 +33,7 @@ public static class Findings
             Problem = problem,
             Advice = advice.Text,
             Commands = { advice.Commands },
+            OtherCommands = { advice.OtherCommands },
             NodeIds = { nodeIds },
             Summary = new SummaryParts(),
             WarnsAgainstRestart = false,

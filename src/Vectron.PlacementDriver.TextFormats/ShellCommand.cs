@@ -16,6 +16,9 @@ public static class ShellCommand
         return new AdviceText($"'{line}'", [line]);
     }
 
+    /// <summary>Builds a command that the operator must complete, such as "explain SHARD".</summary>
+    public static AdviceText Template(string ownWords) => Of(ownWords).AsTemplate();
+
     /// <summary>Builds a command about a worker, a shard or a node.</summary>
     public static AdviceText Of(string verb, ulong id, string options = "") =>
         Of(verb, id.ToString(CultureInfo.InvariantCulture), options);

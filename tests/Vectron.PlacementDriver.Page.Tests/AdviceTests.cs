@@ -18,8 +18,8 @@ public sealed class AdviceTests(Browser browser)
         var command = fixture.Page.Locator(".command", new() { HasText = Command });
         await Assertions.Expect(command.Locator("code")).ToHaveTextAsync(Command);
         await Assertions.Expect(fixture.Page.Locator(".problems")).Not.ToContainTextAsync($"'{Command}'");
-        await Assertions.Expect(fixture.Page.Locator(".problems")).ToContainTextAsync("'vectron-pd scrub COLLECTION'");
-        await Assertions.Expect(fixture.Page.Locator(".command", new() { HasText = "COLLECTION" })).ToHaveCountAsync(0);
+        await Assertions.Expect(fixture.Page.Locator(".problems")).Not.ToContainTextAsync("'vectron-pd");
+        await Assertions.Expect(fixture.Page.Locator(".command", new() { HasText = "COLLECTION" })).ToHaveCountAsync(1);
 
         await command.GetByRole(AriaRole.Button, new() { Name = $"Copy {Command}" }).ClickAsync();
 

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Time.Testing;
 using Microsoft.Playwright;
 using Vectron.PlacementDriver.Replication;
@@ -6,7 +7,7 @@ namespace Vectron.PlacementDriver.Page.Tests;
 
 /// <summary>The page says when its node has stopped answering, and how old its data is.</summary>
 [Collection(Browser.CollectionName)]
-public sealed class ConnectionTests(Browser browser) : IAsyncLifetime
+public sealed partial class ConnectionTests(Browser browser) : IAsyncLifetime
 {
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -133,6 +134,29 @@ public sealed class ConnectionTests(Browser browser) : IAsyncLifetime
         time.Advance(TimeSpan.FromSeconds(5));
         await Assertions.Expect(page.Locator("section:has(.levels)")).ToHaveCSSAsync("filter", "none");
     }
+
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task Banner_NodeHasNoMajority_SaysFirstOnEveryViewWhatClientsSuffer()
+    {
+        Browser.SkipIfNotInstalled();
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        await using var fixture = await PageFixture.OpenAsync(browser, time: time);
+        await fixture.NavigateAsync("overview");
+
+        fixture.Replication.UpdateStatus(
+            status => status with { Role = RaftRole.Candidate, LeaderNodeId = 0, WaitingFor = "no leader is known" });
+        time.Advance(TimeSpan.FromSeconds(20));
+
+        foreach (var view in (string[])["overview", "workers", "collections", "shards", "moves", "activity", "nodes"])
+        {
+            await fixture.Page.GotoAsync(new Uri(fixture.Server.Http, $"/ui/#/{view}").ToString());
+            await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Alert)).ToContainTextAsync(SufferingFirst());
+        }
+    }
+
+    [GeneratedRegex(@"^\s*While the driver has no leader, changes are refused, and gateways stop .* at about .*\d\d:\d\d")]
+    private static partial Regex SufferingFirst();
 
     // A headless browser never hides a tab by itself.
     private static async Task SetHiddenAsync(IPage page, bool isHidden) => await page.EvaluateAsync(

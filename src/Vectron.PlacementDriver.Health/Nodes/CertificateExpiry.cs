@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Health.Nodes;
 
@@ -8,10 +9,10 @@ namespace Vectron.PlacementDriver.Health.Nodes;
 public static class CertificateExpiry
 {
     /// <summary>The advice for a node whose certificate is invalid or about to expire.</summary>
-    internal const string NodeAdvice =
-        "renew the node's certificate now, for example with 'vectron-pd certs renew', and copy it and its key to the "
-        + "node. Replace the CA certificate too if that is expiring or wrong. "
-        + "The node loads the new files within a second, without a restart";
+    internal static readonly AdviceText NodeAdvice =
+        "renew the node's certificate now, for example with " + ShellCommand.Template("certs renew")
+        + ", and copy it and its key to the node. Replace the CA certificate too "
+        + "if that is expiring or wrong. The node loads the new files within a second, without a restart";
 
     /// <summary>The advice if an authority expires before the certificates that it has signed.</summary>
     internal const string AuthorityAdvice = "renew the authority's certificate, and replace it in every file that has "
@@ -50,7 +51,7 @@ public static class CertificateExpiry
         long expiryUnixMs,
         long nowUnixMs,
         string consequence,
-        string advice,
+        AdviceText advice,
         params IEnumerable<ulong> nodeIds)
     {
         var timeLeft = TimeSpan.FromMilliseconds(expiryUnixMs - nowUnixMs);

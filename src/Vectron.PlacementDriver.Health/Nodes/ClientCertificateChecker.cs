@@ -1,5 +1,6 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Health.Nodes;
 
@@ -14,9 +15,9 @@ public static class ClientCertificateChecker
     // After a proxy's reload, its old process ends within this time.
     private const long ReloadTimeMs = 30_000;
 
-    private const string Advice =
-        "renew each certificate, for example with 'vectron-pd certs renew', copy it to its client, "
-        + "and reload that client's proxy";
+    private static readonly AdviceText Advice =
+        "renew each certificate, for example with " + ShellCommand.Template("certs renew")
+        + ", copy it to its client, and reload that client's proxy";
 
     /// <summary>
     /// Reports one error for all refused clients, and one warning for those that soon will be. Clients whose authority

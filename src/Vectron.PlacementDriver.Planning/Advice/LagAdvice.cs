@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.StateMachine.Copies;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Workers.Replicas;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Advice;
 
@@ -36,9 +37,9 @@ internal static class LagAdvice
         && replica.State.ClockUnixMs - lag.SinceUnixMs >= replica.State.Settings.EffectiveDownAfterMs;
 
     /// <summary>Returns the advice for a lag that <see cref="HasLastedTooLong"/>.</summary>
-    public static string AdviseIfTooLong(ulong shardId, ulong workerId) =>
+    public static AdviceText AdviseIfTooLong(ulong shardId, ulong workerId) =>
         "if its index still rises, pause the writes until it has caught up, and give the workers a longer log. "
-        + $"Otherwise give it {HangAdvice.Setting}, and {StrandedAdvice.For(shardId, workerId)}";
+        + $"Otherwise give it {HangAdvice.Setting}, and " + StrandedAdvice.For(shardId, workerId);
 
     /// <summary>Returns the advice for the worst of some lags, as a clause.</summary>
     public static string Advise(IPlacementState state, IReadOnlyList<LagRecord> lags)

@@ -39,7 +39,7 @@ internal static class RepairAdvice
         var awaitingRequest = needs.FindAll(each => each.Need.IsMetByRequest);
         if (awaitingRequest is [var first, ..])
         {
-            var example = new AdviceText(first.Need.Reason.ToString(), GetCommand([first.Shard]).Commands);
+            var example = new AdviceText("", GetCommand([first.Shard]).Commands) + first.Need.Reason.ToAdvice();
             var spansCollections = awaitingRequest.Any(each => each.Shard.Collection != first.Shard.Collection);
             var forAll = ". For all collections, run " + ShellCommand.Of("repair --all");
             advice.Add(spansCollections ? example + forAll : example);
@@ -47,7 +47,7 @@ internal static class RepairAdvice
 
         if (needs.FindAll(each => !each.Need.IsMetByRequest) is [var beyondHelp, ..])
         {
-            advice.Add(beyondHelp.Need.Reason.ToString());
+            advice.Add(beyondHelp.Need.Reason.ToAdvice());
         }
 
         return AdviceText.Join("; ", advice);

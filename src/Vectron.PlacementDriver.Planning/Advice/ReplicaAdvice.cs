@@ -17,6 +17,9 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     internal const string SeeBasicManual =
         "see 'The programs of the specification' in docs/appendices/vectron-workers.md";
 
+    /// <summary>The command that changes a collection's rules, without its operand.</summary>
+    internal static readonly AdviceText SetPlacement = ShellCommand.Template("placement set");
+
     /// <summary>Why a former member cannot get a shard back, and what lifts that limit.</summary>
     internal const string ReturnNeedsRejoin =
         "former members can return only with the capability 'rejoin' (change 16 in docs/appendices/worker-changes.md)";
@@ -85,7 +88,8 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
         var pools = GetActiveShards(shardIds).Select(shard => snapshot.Collections[shard.Collection].Placement.Pool);
         return snapshot.PoolMembers.IsEmpty || pools.OfType<string>().FirstOrDefault() is not { } pool
             ? advice
-            : advice + $". A new worker helps pool '{pool}' only after 'vectron-pd pools add {pool} WORKER'";
+            : advice + $". A new worker helps pool '{pool}' only after "
+                + ShellCommand.Template($"pools add {pool} WORKER");
     }
 
     /// <summary>Adapts advice to add workers, if a former member would help but cannot return to its shard.</summary>

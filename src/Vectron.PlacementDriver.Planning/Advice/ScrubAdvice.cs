@@ -75,7 +75,7 @@ internal static class ScrubAdvice
             .Order(),
     ];
 
-    /// <summary>Builds a command for one worker. For several, it has a placeholder, and is only text.</summary>
+    /// <summary>Builds a command for one worker. For several, it has a placeholder.</summary>
     public static AdviceText BuildCommand(string verb, ulong[] workerIds, string options = "") =>
-        workerIds is [var id] ? ShellCommand.Of(verb, id, options) : ShellCommand.Of(verb, "ID", options).Text;
+        workerIds is [var id] ? ShellCommand.Of(verb, id, options) : ShellCommand.Of(verb, "ID", options).AsTemplate();
 }

@@ -40,7 +40,7 @@ internal static class OperatorObstacle
             return null;
         }
 
-        return string.Join(' ', waits.Select(wait => WaitExplainer.Explain(snapshot, wait)).Distinct());
+        return string.Join(' ', waits.Select(wait => WaitExplainer.Explain(snapshot, wait).Text).Distinct());
     }
 
     // The other phases end by themselves, and so does a move with a member that is not live.

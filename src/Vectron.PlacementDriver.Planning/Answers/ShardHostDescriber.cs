@@ -102,7 +102,9 @@ internal static class ShardHostDescriber
             return $" Its copy is unverified and might lack vectors: {cause}.";
         }
 
-        return replica.IsProven ? "" : " Its copy is in doubt until the next clean scrub.";
+        return replica.IsProven
+            ? ""
+            : " Its copy is unverified until the next clean scrub: it once seemed far behind.";
     }
 
     private static string DescribeReplicaHealth(PlacementSnapshot snapshot, Shard shard, Worker worker)

@@ -194,7 +194,7 @@ internal static class ShardOutlook
     private static IEnumerable<string> DescribeWhyNoMoveIsPlanned(
         MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers) =>
         FindWaits(planning, shard, violatedCheckers)
-            .Select(wait => WaitExplainer.Explain(planning.Snapshot, wait))
+            .Select(wait => WaitExplainer.Explain(planning.Snapshot, wait).Text)
             .Distinct(StringComparer.Ordinal)
             .DefaultIfEmpty("No move is due.");
 

@@ -19,7 +19,7 @@ namespace Vectron.PlacementDriver.Planning.Answers;
 internal static class WaitExplainer
 {
     /// <summary>Explains, in one or more sentences, why a shard is waiting.</summary>
-    public static string Explain(PlacementSnapshot snapshot, Wait wait)
+    public static AdviceText Explain(PlacementSnapshot snapshot, Wait wait)
     {
         var shard = wait.Shard;
         var workerId = wait.WorkerId;
@@ -33,10 +33,10 @@ internal static class WaitExplainer
             WaitReason.GracePeriod => ExplainGracePeriod(snapshot, shard, workerId),
             WaitReason.NotIntact => ExplainNotIntact(shard, workerId),
             WaitReason.NeedsOperator => ExplainRunningReplica(snapshot, shard),
-            WaitReason.Repair or WaitReason.Disputed or WaitReason.Learner => Wording.ToSentence(wait.Obstacle!),
+            WaitReason.Repair or WaitReason.Disputed or WaitReason.Learner => ToSentence(wait.Obstacle!),
             WaitReason.Outsider => ExplainOutsider(snapshot, workerId),
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, workerId),
-            WaitReason.LeaderIndex => Wording.ToSentence(LeaderIndexRule.FindObstacle(snapshot, shard)!),
+            WaitReason.LeaderIndex => ToSentence(LeaderIndexRule.FindObstacle(snapshot, shard)!.ToAdvice()),
             WaitReason.WorkerChanged => ExplainChangedWorker(snapshot, workerId),
             WaitReason.NoWorkerForThirdReplica => ExplainSecondVoterAlone(snapshot, shard),
             WaitReason.NoTarget => RefusalExplainer.Explain(snapshot, wait),
@@ -67,9 +67,9 @@ internal static class WaitExplainer
             : $"No move starts because an operator has paused {SchedulingKindName.Of(pausedKind)}.";
     }
 
-    private static string ExplainRunningReplica(PlacementSnapshot snapshot, Shard shard) =>
+    private static AdviceText ExplainRunningReplica(PlacementSnapshot snapshot, Shard shard) =>
         new RepairOutlook(snapshot).FindNeedForOperator(shard) is { } need
-            ? Wording.ToSentence(need.Reason)
+            ? ToSentence(need.Reason.ToAdvice())
             : "A replica is hung or may lack vectors, and the driver does not replace it unasked.";
 
     private static string ExplainOutsider(PlacementSnapshot snapshot, ulong workerId)
@@ -81,7 +81,7 @@ internal static class WaitExplainer
         return snapshot.Workers[workerId].IsDraining ? cause + outlook : cause;
     }
 
-    private static string ExplainBusy(PlacementSnapshot snapshot, Shard shard)
+    private static AdviceText ExplainBusy(PlacementSnapshot snapshot, Shard shard)
     {
         if (!shard.Bootstrapped)
         {
@@ -89,7 +89,7 @@ internal static class WaitExplainer
         }
 
         var obstacle = MoveStartRule.FindObstacle(snapshot, shard);
-        return obstacle is null ? "Another move comes first." : Wording.ToSentence(obstacle);
+        return obstacle is null ? "Another move comes first." : ToSentence(obstacle.ToAdvice());
     }
 
     private static string ExplainNoMajority(PlacementSnapshot snapshot, Shard shard)
@@ -106,7 +106,7 @@ internal static class WaitExplainer
         return $"Its members cannot change without a live majority. {Wording.ToSentence(advice)}";
     }
 
-    private static string ExplainMissingReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
+    private static AdviceText ExplainMissingReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
         // The driver replaces no replica of a worker that is known to run.
         var followerId = SignsOfLife.FindFollower(snapshot, worker);
@@ -138,7 +138,7 @@ internal static class WaitExplainer
 
         if (LeaderIndexRule.FindNeedForWrite(snapshot, shard, hasTarget: false) is { } needForWrite)
         {
-            return $"{cause}Before its replica can be replaced, {needForWrite}.";
+            return $"{cause}Before its replica can be replaced, " + needForWrite.ToAdvice() + ".";
         }
 
         if (DescribeFreezeOrPause(snapshot, SchedulingKind.Repair) is { } freezeOrPause)
@@ -153,8 +153,8 @@ internal static class WaitExplainer
             return explanation;
         }
 
-        var command = InvariantText.Of($"'vectron-pd worker disk-lost {worker.Id}'");
-        return $"{explanation} If it is gone for good, run {command} to start the repair now.";
+        var command = ShellCommand.Of("worker disk-lost", worker.Id);
+        return $"{explanation} If it is gone for good, run " + command + " to start the repair now.";
     }
 
     private static string ExplainCutOff(PlacementSnapshot snapshot, ulong workerId) =>
@@ -187,10 +187,10 @@ internal static class WaitExplainer
             : $"It must have exactly {Plural.Of(shard.ReplicationFactor, "replica")} first.";
     }
 
-    private static string ExplainKeptReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId)
+    private static AdviceText ExplainKeptReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
         var reason = snapshot.CopyRules.ExplainWhyKept(snapshot, shard, workerId);
-        var explanation = InvariantText.Of($"The replica on worker {workerId} stays: {reason}.");
+        var explanation = InvariantText.Of($"The replica on worker {workerId} stays: ") + reason.ToAdvice() + ".";
         var hasAdvice = reason.Code == MessageCode.RemovalAwaitsDeadWorker;
         if (hasAdvice || snapshot.IsLive(shard, workerId))
         {
@@ -200,8 +200,8 @@ internal static class WaitExplainer
         // These two texts already say what may be lost.
         var needsCaveat = reason.Code is not (MessageCode.CopyUnproven or MessageCode.RepairMayLoseWrites);
         var caveat = needsCaveat ? ", but its replacement might be empty" : "";
-        return InvariantText.Of($"{explanation} Bring worker {workerId} back. ")
-            + InvariantText.Of($"If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'{caveat}.");
+        return explanation + InvariantText.Of($" Bring worker {workerId} back. ")
+            + "If its disk is lost, run " + ShellCommand.Of("worker disk-lost", workerId) + $"{caveat}.";
     }
 
     private static string ExplainChangedWorker(PlacementSnapshot snapshot, ulong workerId)
@@ -217,4 +217,7 @@ internal static class WaitExplainer
         var advice = new ReplicaAdvice(snapshot).AppendObstacle([shard.Id], "start one more worker");
         return $"{Wording.ToSentence(problem)} {Wording.ToSentence(advice.Text)}";
     }
+
+    private static AdviceText ToSentence(AdviceText clause) =>
+        new(Wording.ToSentence(clause.Text), clause.Commands) { OtherCommands = clause.OtherCommands };
 }

@@ -40,7 +40,7 @@ internal sealed class AtRiskChecker : ShardChecker
         {
             return context.Advice.PrependRemedyIfUnmovable(
                 shardIds,
-                "run 'vectron-pd placement set' to raise the replication factor to 3: "
+                "run " + ReplicaAdvice.SetPlacement + " to raise the replication factor to 3: "
                     + "a shard with two replicas needs both for a majority");
         }
 

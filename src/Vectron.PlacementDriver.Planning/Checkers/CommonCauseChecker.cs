@@ -67,5 +67,5 @@ internal sealed class CommonCauseChecker : ClusterChecker
     private static AdviceText AdviseIfDiskIsGone(HealthContext context, SilentGroups.Group group) =>
         context.Advice.AppendObstacle(
             group.Workers.SelectMany(worker => worker.Shards),
-            "Only if a disk is gone, run 'vectron-pd worker disk-lost ID'");
+            "Only if a disk is gone, run " + ShellCommand.Template("worker disk-lost ID"));
 }

@@ -30,7 +30,7 @@ internal sealed class CrowdedWorkerChecker : ClusterChecker
             + InvariantText.Of($"on {Plural.Of(worst.Resources.CpuCores, "core")}, ")
             + InvariantText.Of($"and should have fewer than {ReplicasPerCore} for each core");
         var advice = "give new, small collections fewer shards, with the setting shards_per_collection or "
-            + "'vectron-pd collections create NAME --shards N', or "
+            + ShellCommand.Template("collections create NAME --shards N") + ", or "
             + context.Advice.ForNewWorkers(worst.Shards, "add workers");
         return new Violation(Severity.Warning, problem, advice) { WorkerIds = [.. workerIds] };
     }

@@ -49,8 +49,8 @@ internal sealed class DifferingCopyChecker : ShardChecker
             return check + $"If a copy is wrong, {newCollection}";
         }
 
-        var repair = InvariantText.Of($"'vectron-pd repair --shard {shard.Id} --worker ID'");
-        return check + $"If one copy is wrong, run {repair}. Otherwise {newCollection}";
+        var repair = ShellCommand.Template(InvariantText.Of($"repair --shard {shard.Id} --worker ID"));
+        return check + "If one copy is wrong, run " + repair + $". Otherwise {newCollection}";
     }
 
     // Returns both sides of each difference: the worker that lacks something, and the worker that holds it.

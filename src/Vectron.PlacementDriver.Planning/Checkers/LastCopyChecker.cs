@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Checkers;
 
@@ -22,9 +23,9 @@ internal sealed class LastCopyChecker : ShardChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
-        const string Advice = "do not stop or wipe the workers that hold these copies; "
-            + "run 'vectron-pd explain SHARD' to see what each replica needs";
-        var violation = ShardsHave(Severity.Error, shardIds, DescribeCopies(context.Snapshot, shardIds), Advice);
+        var advice = "do not stop or wipe the workers that hold these copies; "
+            + "run " + ShellCommand.Template("explain SHARD") + " to see what each replica needs";
+        var violation = ShardsHave(Severity.Error, shardIds, DescribeCopies(context.Snapshot, shardIds), advice);
         return violation with { Essential = "do not stop or wipe a worker that holds one" };
     }
 

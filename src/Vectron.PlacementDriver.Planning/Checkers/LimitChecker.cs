@@ -55,7 +55,7 @@ internal sealed class LimitChecker : ClusterChecker
         var consequence = count + step > limit ? "no more fit" : "any beyond that limit will be refused";
         var problem = InvariantText.Of(
             $"the cluster has {Plural.Of(count, noun)}, {FormatShare(use)} of {name}={limit}; {consequence}");
-        var advice = $"raise the limit with 'vectron-pd settings set {name}=N', or {cure}";
+        var advice = "raise the limit with " + ShellCommand.Template($"settings set {name}=N") + $", or {cure}";
         return use with { Warning = new Violation(Severity.Warning, problem, advice) };
     }
 

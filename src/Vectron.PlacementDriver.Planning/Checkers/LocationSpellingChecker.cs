@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.StateMachine.Answers;
 using Vectron.PlacementDriver.StateMachine.Collections;
@@ -94,7 +95,7 @@ internal sealed class LocationSpellingChecker : ClusterChecker
         Severity.Warning,
         $"the zone {QuotedText.Of(name)} in a rule of collection {QuotedText.Whole(collection.Name)} does not match "
         + $"{Format(missed)}, although the names differ only in letter case or spaces",
-        "use one spelling on the workers and in the rule, which 'vectron-pd placement set' changes");
+        "use one spelling on the workers and in the rule, which " + ReplicaAdvice.SetPlacement + " changes");
 
     private static string Format(Spelling[] spellings)
     {

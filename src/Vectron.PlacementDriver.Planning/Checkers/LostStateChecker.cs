@@ -118,8 +118,9 @@ internal sealed class LostStateChecker : ClusterChecker
         var steps = "if you need the old collections, "
             + "stop the workers that " + ShellCommand.Of("workers") + " lists, and keep their disks. "
             + "Look for the nodes' old data directories, as on a volume that is not mounted, and start the nodes on "
-            + "them. If the data is gone, empty the nodes again, and run 'vectron-pd restore FILE' with the old "
-            + "cluster's newest backup. 'vectron-pd backup list DIR' shows each file's cluster, and the very "
+            + "them. If the data is gone, empty the nodes again, and run " + ShellCommand.Template("restore FILE")
+            + " with the old cluster's newest backup. " + ShellCommand.Template("backup list DIR")
+            + " shows each file's cluster, and the very "
             + "newest may belong to this new one. Start those workers last";
         return state.Collections.IsEmpty
             ? steps

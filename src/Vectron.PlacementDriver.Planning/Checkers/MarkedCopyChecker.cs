@@ -62,7 +62,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
         if (searchOnlyIds.Length > 0)
         {
             advice.Add($"search-only {Wording.FormatWorkers(searchOnlyIds)} cannot be repaired: stop such a worker and "
-                + "run 'vectron-pd worker remove ID', or load the vectors into a new collection");
+                + "run " + ShellCommand.Template("worker remove ID") + ", or load the vectors into a new collection");
         }
 
         return new Violation(Severity.Error, problem, AdviceText.Join("; ", advice));

@@ -27,7 +27,8 @@ internal sealed class NewWorkerChecker : ClusterChecker
                     + "a new worker that is a shard's last spare worker may be needed to replace an old one",
                 "to replace a worker, drain it now; to grow the cluster, wait or run " + ShellCommand.Of("rebalance"))
             {
-                Outlook = $"Balancing waits until {Wording.FormatTime(endUnixMs)}; 'vectron-pd rebalance' starts it at once.",
+                Outlook = $"Balancing waits until {Wording.FormatTime(endUnixMs)}; "
+                    + ShellCommand.Of("rebalance") + " starts it at once.",
             };
         }
     }

@@ -48,7 +48,7 @@ internal sealed class OutsiderChecker : ShardChecker
         if (replicas.Where(replica => replica.IsStranded).Take(1).ToArray() is [var stranded])
         {
             var steps = StrandedAdvice.For(stranded.Shard.Id, stranded.WorkerId);
-            return new Violation(Severity.Error, problem, steps) { Essential = steps };
+            return new Violation(Severity.Error, problem, steps) { Essential = steps.Text };
         }
 
         var openingIds = shardIds

@@ -43,12 +43,13 @@ internal sealed class PauseChecker : ClusterChecker
     }
 
     // 'resume all' would also end the pauses that have another reason.
-    private static string AdviseResuming(SchedulingPause[] alike, int pauseCount)
+    private static AdviceText AdviseResuming(SchedulingPause[] alike, int pauseCount)
     {
         // 'pause all' needs no pause of copy repairs, because that of repairs covers them.
         var kindCount = alike.Count(pause => pause.Kind != SchedulingKind.CopyRepair) + 1;
         return kindCount == SchedulingKindName.All.Length && alike.Length == pauseCount
-            ? "when the reason no longer applies, run 'vectron-pd scheduling resume all'"
-            : "when the reason no longer applies, run 'vectron-pd scheduling resume KIND' for each";
+            ? "when the reason no longer applies, run " + ShellCommand.Of("scheduling resume all")
+            : "when the reason no longer applies, run " + ShellCommand.Template("scheduling resume KIND")
+                + " for each";
     }
 }

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Health;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Pools;
 using Vectron.PlacementDriver.StateMachine.Validation;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Checkers;
 
@@ -27,7 +28,7 @@ internal sealed class RepairHeadroomChecker : ClusterChecker
         var risk = (hasFailure ? "a further failure could not be repaired" : "no worker is left for a repair") + place;
         var advice = pool.IsDefault
             ? "add at least one worker"
-            : $"add at least one worker with 'vectron-pd pools add {pool.Name} WORKER'";
+            : "add at least one worker with " + ShellCommand.Template($"pools add {pool.Name} WORKER");
         return new Violation(
             Severity.Warning,
             $"{risk}, "

@@ -26,7 +26,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
             new Violation(
                 Severity.Error,
                 $"no worker is registered: {LostState.Problem}",
-                $"{LostState.Advice}. If the workers are meant for another cluster, correct their driver addresses"),
+                LostState.Advice + ". If the workers are meant for another cluster, correct their driver addresses"),
         ];
     }
 
@@ -55,13 +55,13 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         var isMissingWorkers = pool.Workers.Any(IsMissingWithReplicas);
         if (!isMissingWorkers && !pool.IsDefault)
         {
-            return $"add workers with 'vectron-pd pools add {pool.Name} WORKER', "
-                + "or move its collections with 'vectron-pd placement set COLLECTION --pool POOL'";
+            return "add workers with " + ShellCommand.Template($"pools add {pool.Name} WORKER")
+                + ", or move its collections with " + ShellCommand.Template("placement set COLLECTION --pool POOL");
         }
 
         if (pool.Workers.Count == 0 && !snapshot.PoolMembers.IsEmpty)
         {
-            return "start more workers, or give some back with 'vectron-pd pools remove WORKER'";
+            return "start more workers, or give some back with " + ShellCommand.Template("pools remove WORKER");
         }
 
         var healthyWorkerCount = pool.HealthyCount;
@@ -106,10 +106,10 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
             .ToArray();
         if (collections.Length > 0)
         {
-            var command = InvariantText.Of(
-                $"'vectron-pd placement set COLLECTION --replication-factor {suggestedFactor}'");
+            var command = ShellCommand.Template(
+                InvariantText.Of($"placement set COLLECTION --replication-factor {suggestedFactor}"));
             var others = collections.Length == 1 ? "" : $" and {Plural.Of(collections.Length - 1, "other")}";
-            steps.Add($"{command} for {QuotedText.Whole(collections[0].Name)}{others}");
+            steps.Add(command + $" for {QuotedText.Whole(collections[0].Name)}{others}");
         }
 
         return "run " + AdviceText.Join(", and ", steps);

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Pools;
@@ -54,7 +55,7 @@ internal sealed class RestrictiveRuleChecker : ClusterChecker
                 yield return new Violation(
                     Severity.Error,
                     $"collection {QuotedText.Whole(collection.Name)} cannot be repaired: {problem}",
-                    "correct the rules with 'vectron-pd placement set', or "
+                    "correct the rules with " + ReplicaAdvice.SetPlacement + ", or "
                         + context.Advice.ForNewWorkers(
                             collection.Routes.ShardIds, "add workers that satisfy them"));
             }

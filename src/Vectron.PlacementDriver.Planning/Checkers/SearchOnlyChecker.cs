@@ -52,6 +52,7 @@ internal sealed class SearchOnlyChecker : WorkerChecker
         var problem = SearchOnlyChecks.IsAwaited(snapshot, worker)
             ? $"search-only {DescribeWorker(worker)} is in no route until a scrub has found a sample complete on it"
             : $"no scrub has checked search-only {DescribeWorker(worker)} since it started, and it may hold no vectors";
-        return new Violation(Severity.Warning, problem, "run 'vectron-pd scrub' for a collection that holds vectors");
+        var advice = "run " + ShellCommand.Template("scrub") + " for a collection that holds vectors";
+        return new Violation(Severity.Warning, problem, advice);
     }
 }

@@ -17,7 +17,8 @@ internal sealed class TrustReplicasChecker : ClusterChecker
                 Severity.Warning,
                 "trust_replicas=1 can lose data: the driver sends searches to replicas that may be empty, and may drop complete copies in favour of such replicas",
                 "run " + ShellCommand.Of("settings set trust_replicas=0")
-                    + ", then 'vectron-pd scrub COLLECTION' and 'vectron-pd worker confirm ID'");
+                    + ", then " + ShellCommand.Template("scrub COLLECTION")
+                    + " and " + ShellCommand.Template("worker confirm ID"));
         }
     }
 }

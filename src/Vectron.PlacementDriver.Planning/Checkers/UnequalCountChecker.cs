@@ -27,7 +27,7 @@ internal sealed class UnequalCountChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         var shard = context.Snapshot.Shards[shardIds[0]];
-        var repair = InvariantText.Of($"'vectron-pd repair --shard {shard.Id} --worker ID'");
+        var repair = ShellCommand.Template(InvariantText.Of($"repair --shard {shard.Id} --worker ID"));
         var effect = shard.CountDifference!.Outliers is { } outliers
             ? $"; routes avoid {Wording.FormatWorkers([.. outliers.Select(outlier => outlier.WorkerId)])}"
             : "";
@@ -35,6 +35,6 @@ internal sealed class UnequalCountChecker : ShardChecker
             Severity.Warning,
             $"the copies of {Wording.FormatShards(shardIds)} differ: {RecordComparedCounts.Describe(shard)}{effect}",
             "run " + ShellCommand.Of("scrub", shard.Collection) + ". A sample can miss a few vectors. If it finds "
-                + $"nothing, compare the counts with your source, and name the wrong copy with {repair}");
+                + "nothing, compare the counts with your source, and name the wrong copy with " + repair);
     }
 }

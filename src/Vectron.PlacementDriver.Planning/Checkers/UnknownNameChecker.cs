@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.StateMachine.Collections;
 using Vectron.PlacementDriver.StateMachine.Validation;
@@ -55,7 +56,7 @@ internal sealed class UnknownNameChecker : ClusterChecker
                 yield return new Violation(
                     Severity.Warning,
                     $"collection {QuotedText.Whole(collection.Name)} has a rule that may be misspelt: {problem}",
-                    "correct the rule with 'vectron-pd placement set'; names are case-sensitive");
+                    "correct the rule with " + ReplicaAdvice.SetPlacement + "; names are case-sensitive");
             }
         }
     }

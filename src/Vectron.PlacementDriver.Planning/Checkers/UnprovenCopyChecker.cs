@@ -28,7 +28,7 @@ internal sealed class UnprovenCopyChecker : ShardChecker
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)
     {
         var workerIds = FindWorkersInDoubt(snapshot, tally.Shard).Order().ToArray();
-        return $"doubt on {Wording.FormatWorkers(workerIds)}";
+        return $"unverified on {Wording.FormatWorkers(workerIds)}";
     }
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
@@ -36,10 +36,10 @@ internal sealed class UnprovenCopyChecker : ShardChecker
         Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
         var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersInDoubt(context.Snapshot, shard)));
         var workers = Wording.FormatWorkers(workerIds);
-        var advice = "run " + ShellCommand.Of("scrub", shards[0].Collection) + "; a clean scrub ends the doubt";
+        var advice = "run " + ShellCommand.Of("scrub", shards[0].Collection) + "; a clean scrub shows that the copies are complete";
         return new Violation(
             Severity.Warning,
-            $"{Wording.FormatShards(shardIds, "has a copy", "have copies")} in doubt on {workers}: "
+            $"{Wording.FormatShards(shardIds, "has an unverified copy", "have unverified copies")} on {workers}: "
                 + "heartbeats showed a lag in which vectors may have been missed",
             ScrubAdvice.Adapt(context, shardIds, advice));
     }

@@ -43,6 +43,6 @@ internal sealed class UnsteadyWorkerChecker : WorkerChecker
                 + context.Advice.AdviseIfDiskIsGone(worker, id) + ". ";
         }
 
-        return advice + "Before a planned restart, run 'vectron-pd worker maintenance'";
+        return advice + "Before a planned restart, run " + ShellCommand.Template("worker maintenance");
     }
 }

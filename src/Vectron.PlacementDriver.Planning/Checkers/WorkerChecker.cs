@@ -63,7 +63,7 @@ internal abstract class WorkerChecker : Checker
     /// <param name="advise">Writes the advice for a worker's id, or for <see cref="AnyId"/>.</param>
     protected static Violation CreateViolation(
         Severity severity, string problem, Worker worker, Func<string, AdviceText> advise) =>
-        new(severity, problem, advise(InvariantText.Of($"{worker.Id}"))) { GroupStep = advise(AnyId).Text };
+        new(severity, problem, advise(InvariantText.Of($"{worker.Id}"))) { GroupStep = advise(AnyId) };
 
     /// <summary>Advises to keep a worker's disk if it may hold a shard's last copy; otherwise null.</summary>
     protected static string? AdviseToKeepDisk(HealthContext context, Worker worker)

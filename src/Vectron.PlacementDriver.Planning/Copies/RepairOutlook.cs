@@ -162,7 +162,7 @@ public sealed class RepairOutlook
 
     private string? DescribeWaitForFillUp(Shard shard) => ShardOutlook
         .FindWaits(new MovePlanning(snapshot, enforcesMoveLimits: false), shard)
-        .Select(wait => WaitExplainer.Explain(snapshot, wait))
+        .Select(wait => WaitExplainer.Explain(snapshot, wait).Text)
         .FirstOrDefault();
 
     private string? DescribeWait(Replica damaged)

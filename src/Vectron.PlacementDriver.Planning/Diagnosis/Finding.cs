@@ -28,6 +28,9 @@ public sealed record Finding(
     /// <summary>The commands of <see cref="Advice"/> that are ready for a shell.</summary>
     public ImmutableArray<string> Commands { get; init; } = [];
 
+    /// <summary>The other commands that the finding's texts name. The operator may have to complete them.</summary>
+    public ImmutableArray<string> OtherCommands { get; init; } = [];
+
     /// <summary>The collections of the affected shards, in order of their names. A long list is truncated.</summary>
     public ImmutableArray<string> Collections { get; init; } = [];
 

@@ -102,23 +102,24 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             ShardIds: [.. violation.ShardIds.Take(MaxListedIds)],
             WorkerIds: [.. violation.WorkerIds.Take(MaxListedIds)],
             violation.Problem,
-            violation.Outlook,
+            violation.Outlook.Text,
             violation.Advice.Text)
         {
             Commands = violation.Advice.Commands,
+            OtherCommands = (violation.Advice + (violation.Outlook + violation.GroupStep).AsTemplate()).OtherCommands,
             Collections = [.. collections.Take(MaxListedIds)],
             CollectionCount = collections.Count,
 
             // Without planned moves, the violation's whole outlook counts as an obstacle.
-            Obstacles = violation.Outlook,
-            Progress = violation.Outlook,
+            Obstacles = violation.Outlook.Text,
+            Progress = violation.Outlook.Text,
             RelatedWorkerIds = [.. violation.WorkerIds.Skip(MaxListedIds), .. violation.RelatedWorkerIds],
             HasCommonCause = violation.HasCommonCause,
             NextStep = violation.NextStep,
             Brief = violation.Brief,
             Essential = violation.Essential,
             GroupProblem = violation.GroupProblem,
-            GroupStep = violation.GroupStep,
+            GroupStep = violation.GroupStep.Text,
             WarnsAgainstRestart = violation.WarnsAgainstRestart,
         };
     }
@@ -173,6 +174,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         Outlook = outlook.Text,
         Obstacles = outlook.Obstacles,
         Progress = outlook.Progress,
-        WaitExplanation = outlook.WaitExplanation,
+        WaitExplanation = outlook.WaitExplanation.Text,
+        OtherCommands = [.. finding.OtherCommands.Union(outlook.WaitExplanation.AsTemplate().OtherCommands)],
     };
 }

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Planning.Diagnosis;
 /// <param name="Obstacles">Why other moves cannot start ("Shard 7 is waiting. No eligible worker: ...").</param>
 /// <param name="Progress">The text without the waiting shard.</param>
 /// <param name="WaitExplanation">Why that shard waits, which ends the text and the obstacles; may be empty.</param>
-internal readonly record struct MoveOutlook(string Text, string Obstacles, string Progress, string WaitExplanation)
+internal readonly record struct MoveOutlook(string Text, string Obstacles, string Progress, AdviceText WaitExplanation)
 {
     // Planning a move for one shard may run the deciders on every worker, so an outlook covers only this many shards.
     // Later outlooks cover the remaining shards, once the first ones have moved.
@@ -55,7 +55,7 @@ internal readonly record struct MoveOutlook(string Text, string Obstacles, strin
         }
 
         var textWithoutWait = string.Join(' ', progress.Concat(obstacles));
-        var explanation = "";
+        AdviceText explanation = "";
         if (fixes.Waits.Count > 0)
         {
             // A wait that needs an operator matters more than a wait that will end by itself.

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Planning.Diagnosis;
 internal sealed record Violation(Severity Severity, string Problem, AdviceText Advice, bool DegradesCluster = false)
 {
     /// <summary>What the driver will do, if no planning is needed to find that out; otherwise empty.</summary>
-    public string Outlook { get; init; } = "";
+    public AdviceText Outlook { get; init; } = "";
 
     /// <summary>The workers that a violation of the whole cluster concerns, in ascending order.</summary>
     public ImmutableArray<ulong> WorkerIds { get; init; } = [];
@@ -36,7 +36,7 @@ internal sealed record Violation(Severity Severity, string Problem, AdviceText A
     public string GroupProblem { get; init; } = "";
 
     /// <inheritdoc cref="Finding.GroupStep"/>
-    public string GroupStep { get; init; } = "";
+    public AdviceText GroupStep { get; init; } = "";
 
     /// <inheritdoc cref="Finding.HasCommonCause"/>
     public bool HasCommonCause { get; init; }

@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Planning.Checkers;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.StateMachine.Freezing;
 using Vectron.PlacementDriver.StateMachine.Restoring;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Restoring;
 
@@ -9,9 +10,10 @@ namespace Vectron.PlacementDriver.Planning.Restoring;
 public static class LostState
 {
     internal const string Problem = "the workers belong to a state that these nodes lack";
-    internal const string Advice = "look for the nodes' old data directories, as on a volume that is not mounted, "
-        + "and start the nodes on them. If the data is gone, run 'vectron-pd restore FILE' with the newest backup. "
-        + "Keep running workers running, and start the others only afterwards";
+    internal static readonly AdviceText Advice =
+        "look for the nodes' old data directories, as on a volume that is not mounted, "
+        + "and start the nodes on them. If the data is gone, run " + ShellCommand.Template("restore FILE")
+        + " with the newest backup. Keep running workers running, and start the others only afterwards";
 
     /// <inheritdoc cref="LostStateEvidence.IsPossible"/>
     public static bool IsPossible(PlacementSnapshot state) =>

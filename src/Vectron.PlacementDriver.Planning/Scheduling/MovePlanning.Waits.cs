@@ -62,7 +62,7 @@ internal sealed partial class MovePlanning
     {
         if (Learners.FindObstacleToStart(Snapshot, shard, sourceId, hasTarget) is { } learnerObstacle)
         {
-            return new Wait(WaitReason.Learner, shard, sourceId, kind) { Obstacle = learnerObstacle.ToString() };
+            return new Wait(WaitReason.Learner, shard, sourceId, kind) { Obstacle = learnerObstacle.ToAdvice() };
         }
 
         // The source replica must stay if its replacement might be empty. A copy repair has stricter checks of its own.
@@ -75,7 +75,7 @@ internal sealed partial class MovePlanning
         if (isUnasked && IsKeptByPlanAlone(shard, sourceId))
         {
             var obstacle = MessageCode.RepairMayLoseWrites.With(sourceId, shard.Id, shard.Collection);
-            return new Wait(WaitReason.Disputed, shard, sourceId, kind) { Obstacle = obstacle.ToString() };
+            return new Wait(WaitReason.Disputed, shard, sourceId, kind) { Obstacle = obstacle.ToAdvice() };
         }
 
         if (hasTarget && !IsForecast && FindAwaitedOutsider(shard, sourceId, isUnasked) is not 0 and var outsiderId)

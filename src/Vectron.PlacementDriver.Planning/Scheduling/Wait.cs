@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Planning.Answers;
 using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Placement;
 using Vectron.PlacementDriver.StateMachine.Shards;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Scheduling;
 
@@ -22,5 +23,5 @@ internal readonly record struct Wait(WaitReason Reason, Shard Shard, ulong Worke
     /// <summary>
     /// The explanation, for the reasons that do not imply one, such as <see cref="WaitReason.Repair"/>.
     /// </summary>
-    public string? Obstacle { get; init; }
+    public AdviceText? Obstacle { get; init; }
 }

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Problem">What is wrong.</param>
 /// <param name="Outlook">What the driver is doing about the problem, or why it is waiting.</param>
 /// <param name="Advice">What an operator can do.</param>
-/// <param name="Commands">The commands of the advice. Only these get a button that copies them.</param>
+/// <param name="Commands">The commands that its texts name. Only these can be copied.</param>
 internal sealed record PageFinding(
     string Check,
     string Severity,
@@ -28,5 +28,5 @@ internal sealed record PageFinding(
     /// <summary>Describes a finding.</summary>
     public static PageFinding Of(HealthFinding finding) => new(
         finding.Check, finding.Severity, finding.Degrades, finding.ShardIds, finding.WorkerIds, finding.NodeIds,
-        finding.Problem, finding.Outlook, finding.Advice, finding.Commands);
+        finding.Problem, finding.Outlook, finding.Advice, [.. finding.Commands.Union(finding.OtherCommands)]);
 }

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.StateMachine.Legacy;
 using Vectron.PlacementDriver.StateMachine.Serialization;
 using Vectron.PlacementDriver.StateMachine.Upgrades;
 using Vectron.PlacementDriver.StateMachine.Validation;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.StateMachine.Messages;
 
@@ -62,6 +63,9 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
 
     /// <summary>Like <see cref="ToString"/>, but quoted names are whole. The caller escapes the text.</summary>
     public string ToStringWithWholeNames() => RewordLevel1FreezeReason(EnglishMessages.WholeNamesTable.Render(this));
+
+    /// <summary>Converts the message to English text, with the commands that it names.</summary>
+    public AdviceText ToAdvice() => new(ToString(), []) { OtherCommands = [.. EnglishMessages.Table.FindCommands(this)] };
 
     /// <summary>Converts the message to text that says what would happen. Plain text stays as it is.</summary>
     public string ToForecast() => ForecastMessages.Table.Render(this);

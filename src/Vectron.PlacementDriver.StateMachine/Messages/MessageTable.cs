@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using System.Text;
+using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.StateMachine.Messages;
 
 /// <summary>Stores message templates by code and fills them in, identically on every machine.</summary>
-internal sealed class MessageTable
+internal sealed partial class MessageTable
 {
     private const string CommandPrefix = "vectron-pd ";
 
@@ -59,6 +60,23 @@ internal sealed class MessageTable
 
         // Level1Messages and ForecastMessages cover only some codes. The others use the current English template.
         var template = FindTemplate(code) ?? EnglishMessages.Table.FindTemplate(code) ?? code.ToString();
+        return Fill(template, message);
+    }
+
+    /// <summary>Lists the commands in a message's own words. An argument that only looks like one is left out.</summary>
+    public IEnumerable<string> FindCommands(CodedMessage message)
+    {
+        var template = message.Code is { } code ? FindTemplate(code) ?? "" : "";
+        var own = CommandPattern().Matches(template).Select(match => Fill(match.Value, message)[1..^1]);
+        var nested = message.Arguments.Select(argument => argument.Message).OfType<CodedMessage>();
+        return own.Concat(nested.SelectMany(FindCommands));
+    }
+
+    [GeneratedRegex($@"'{CommandPrefix}[^']+'|\{{\d:{CommandPrefix}[^}}]+\}}")]
+    private static partial Regex CommandPattern();
+
+    private string Fill(string template, CodedMessage message)
+    {
         var text = new StringBuilder(template.Length + 32);
         for (var i = 0; i < template.Length; i++)
         {

@@ -33,7 +33,7 @@ public sealed partial class AdviceTests
         new("copies", "workers that announce full_snapshots", Written,
             fleet => Scrub(AnnounceFullSnapshots(fleet)), [FleetKind.Today, FleetKind.Basic]),
         new("copies", "worker confirm 3", () => WithReason(CopyReason.Gap), fleet => Confirm(fleet, 3), Extended),
-        new("copies-unproven", "a clean scrub ends the doubt", () => WithReason(CopyReason.Doubt),
+        new("copies-unproven", "a clean scrub shows that", () => WithReason(CopyReason.Doubt),
             fleet => Scrub(fleet), Extended),
         new("shards-over-replicated", "scrub --all --follow", () => Run(Place(Written(), 1), 2),
             KeepScrubbing, [FleetKind.Today]),

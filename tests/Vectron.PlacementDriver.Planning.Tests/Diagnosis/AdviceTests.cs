@@ -160,11 +160,21 @@ public sealed partial class AdviceTests
         Apply(fleet, new SetCollectionPlacement("docs", factor, new CollectionPlacement([], [.. zones], []), Forced: true));
 
     // The operator must complete a command that has a placeholder, or that lacks its operand.
-    private static void ShouldCarryItsCommands(Finding finding) => finding.Commands.Should().BeEquivalentTo(
-        CommandWithoutPlaceholder().Matches(finding.Advice).Select(match => match.Groups[1].Value)
-            .Except(["vectron-pd placement set", "vectron-pd scrub", "vectron-pd worker maintenance"]),
-        "the advice is: {0}",
-        finding.Advice);
+    private static void ShouldCarryItsCommands(Finding finding)
+    {
+        finding.Commands.Should().BeEquivalentTo(
+            CommandWithoutPlaceholder().Matches(finding.Advice).Select(match => match.Groups[1].Value)
+                .Except(["vectron-pd placement set", "vectron-pd scrub", "vectron-pd worker maintenance"]),
+            "the advice is: {0}",
+            finding.Advice);
+
+        var text = $"{finding.Outlook} {finding.Advice} {finding.GroupStep} {finding.NextStep}";
+        finding.Commands.Union(finding.OtherCommands).Should().BeEquivalentTo(
+            AnyCommand().Matches(text).Select(match => match.Groups[1].Value).Distinct(), "the text is: {0}", text);
+    }
+
+    [GeneratedRegex("'(vectron-pd [^']+)'")]
+    private static partial Regex AnyCommand();
 
     [GeneratedRegex("'(vectron-pd [^'A-Z]+)'")]
     private static partial Regex CommandWithoutPlaceholder();

@@ -81,7 +81,7 @@ public sealed class CopyReasonTests
 
         fixture.Reasons.Should().Equal(None, None, Doubt);
         fixture.RouteTargets.Should().Equal(1, 2);
-        fixture.State.GetFinding("copies-unproven")!.Problem.Should().Contain("in doubt on worker 3");
+        fixture.State.GetFinding("copies-unproven")!.Problem.Should().Contain("an unverified copy on worker 3");
         WorkerCopies.IsCredibleIgnoringTrustSetting(fixture.State, fixture.Shard, Cluster.Worker(3))
             .Should().BeTrue("a copy without evidence votes");
         ScrubNeeds.FindWantedRevision(fixture.State, fixture.Shard).Should().BePositive();

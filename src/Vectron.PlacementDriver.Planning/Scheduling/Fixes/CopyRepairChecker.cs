@@ -62,7 +62,7 @@ internal sealed class CopyRepairChecker : ShardChecker
 
         if (obstacle is not null)
         {
-            return new Wait(WaitReason.Repair, shard, damaged.WorkerId) { Obstacle = obstacle.ToString() };
+            return new Wait(WaitReason.Repair, shard, damaged.WorkerId) { Obstacle = obstacle.ToAdvice() };
         }
 
         var reason = MessageCode.PlanDamagedCopy.With(damaged.WorkerId, shard.Id);

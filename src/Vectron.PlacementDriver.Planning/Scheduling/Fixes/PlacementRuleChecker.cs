@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Health;
+using Vectron.PlacementDriver.Planning.Advice;
 using Vectron.PlacementDriver.Planning.Checkers;
 using Vectron.PlacementDriver.Planning.Diagnosis;
 using Vectron.PlacementDriver.Planning.Shards;
@@ -34,7 +35,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} a replica on a worker that the collection's rules forbid",
-        "change the rules with 'vectron-pd placement set', or "
+        "change the rules with " + ReplicaAdvice.SetPlacement + ", or "
             + context.Advice.ForNewWorkers(shardIds, "add workers that satisfy the rules"));
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)

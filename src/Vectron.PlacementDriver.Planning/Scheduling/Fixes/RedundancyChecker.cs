@@ -46,7 +46,8 @@ internal sealed class RedundancyChecker : ShardChecker
         Severity.Warning,
         shardIds,
         "too few replicas that are live and complete",
-        "for details, run " + ShellCommand.Of("shards --problems") + ", then 'vectron-pd explain SHARD'");
+        "for details, run " + ShellCommand.Of("shards --problems") + ", then "
+            + ShellCommand.Template("explain SHARD"));
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {

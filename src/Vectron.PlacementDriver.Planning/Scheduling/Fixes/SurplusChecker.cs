@@ -70,8 +70,8 @@ internal sealed class SurplusChecker : ShardChecker
                 Severity.Warning,
                 problem + ", and an operator has accepted that the removal may lose vectors",
                 "run " + ShellCommand.Of("moves")
-                    + " to follow it. To withdraw that, repeat 'vectron-pd placement set' "
-                    + $"for collection {QuotedText.Whole(waived.Collection)} without --accept-loss");
+                    + " to follow it. To withdraw that, repeat " + ReplicaAdvice.SetPlacement
+                    + $" for collection {QuotedText.Whole(waived.Collection)} without --accept-loss");
         }
 
         // Every shard has passed its scrub, or needs none.
@@ -112,7 +112,7 @@ internal sealed class SurplusChecker : ShardChecker
             var id = InvariantText.Of($"{workerId}");
             return $"bring worker {id} back, or run " + ShellCommand.Of("worker disk-lost", id)
                 + " if its disk is gone. Then run " + scrub + ". "
-                + "Or repeat 'vectron-pd placement set' with --accept-loss";
+                + "Or repeat " + ReplicaAdvice.SetPlacement + " with --accept-loss";
         }
 
         if (SurplusRule.FindWorkerIdToConfirm(snapshot, shard) is { } confirmedId)
@@ -125,19 +125,19 @@ internal sealed class SurplusChecker : ShardChecker
 
         // An older release has stored this scrub, and did not record a confirmation as empty.
         var hint = shard.Scrub is { WasEmpty: true, Emptiness: null }
-            ? "If its shards are meant to be empty, repeat 'vectron-pd placement set' with --accept-loss"
+            ? "If its shards are meant to be empty, repeat " + ReplicaAdvice.SetPlacement + " with --accept-loss"
             : "Under writes each removal needs a new scrub, so keep " + ShellCommand.Of("scrub --all --follow")
                 + " running";
         return "run " + scrub + " while all its workers are up. " + hint;
     }
 
-    private static string AdviseAgainstLoss(PlacementSnapshot snapshot, Shard shard)
+    private static AdviceText AdviseAgainstLoss(PlacementSnapshot snapshot, Shard shard)
     {
         var collection = QuotedText.Whole(shard.Collection);
         var remedy = CopyRules.AreAllMarked(snapshot, shard)
             ? $"load a new collection in place of collection {collection}"
             : $"repair the copies that should keep collection {collection}";
-        return $"{remedy}, or repeat 'vectron-pd placement set' with --accept-loss";
+        return $"{remedy}, or repeat " + ReplicaAdvice.SetPlacement + " with --accept-loss";
     }
 
     private static ulong ChooseReplicaToRemove(MovePlanning planning, Shard shard)

@@ -72,6 +72,7 @@ internal static class HealthDescription
         Outlook = finding.Outlook,
         Advice = finding.Advice,
         Commands = { finding.Commands },
+        OtherCommands = { finding.OtherCommands },
         NextStep = finding.NextStep,
         HasCommonCause = finding.HasCommonCause,
         WarnsAgainstRestart = finding.WarnsAgainstRestart,
