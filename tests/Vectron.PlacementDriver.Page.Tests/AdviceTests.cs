@@ -42,6 +42,23 @@ public sealed class AdviceTests(Browser browser)
         (await fixture.Page.EvaluateAsync<string>("getSelection().toString()")).Should().Be(Command);
     }
 
+    [SkippableTheory]
+    [InlineData(1UL, 2UL)]
+    [InlineData(1UL, 4UL)]
+    public async Task OneStepForSeveralWorkers_HasAButtonForItsCommand(ulong firstId, ulong secondId)
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser);
+        fixture.SetWorkerHealth(firstId, isHealthy: false);
+        fixture.SetWorkerHealth(secondId, isHealthy: false);
+
+        await fixture.NavigateAsync("overview");
+
+        var command = fixture.Page.Locator(".command", new() { HasText = "disk-lost ID" });
+        await Assertions.Expect(command).ToBeVisibleAsync();
+        await Assertions.Expect(fixture.Page.Locator(".problems")).Not.ToContainTextAsync("'vectron-pd");
+    }
+
     private async Task<PageFixture> OpenWithAdviceAsync()
     {
         var fixture = await PageFixture.OpenAsync(browser);

@@ -155,7 +155,7 @@ public sealed partial class ConnectionTests(Browser browser) : IAsyncLifetime
         }
     }
 
-    [GeneratedRegex(@"^\s*While the driver has no leader, changes are refused, and gateways stop .* at about .*\d\d:\d\d")]
+    [GeneratedRegex(@"^\s*While the driver has no leader, changes are refused, and gateways stop .* about .*\d\d:\d\d")]
     private static partial Regex SufferingFirst();
 
     // A headless browser never hides a tab by itself.

@@ -184,6 +184,19 @@ public sealed class LayoutTests(Browser browser)
         (await fixture.Page.Locator(".scroll").EvaluateAsync<int>("e => e.scrollWidth - e.clientWidth")).Should().Be(0);
     }
 
+    [SkippableFact]
+    [Trait("Category", "Long")]
+    public async Task WorkersOnAPhone_WithShortAddresses_ShowTheirWholeCounts()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 3, collectionCount: 8, width: 390);
+
+        await fixture.NavigateAsync("workers");
+
+        var cell = fixture.Page.GetByRole(AriaRole.Gridcell).Filter(new() { HasText = "128 replicas" }).First;
+        (await IsCutOffAsync(cell)).Should().BeFalse();
+    }
+
     // Whether the text overflows its element.
     private static Task<bool> IsCutOffAsync(ILocator element) => element.EvaluateAsync<bool>(
         "element => { const box = element.getBoundingClientRect(); const parts = [...element.querySelectorAll('b, small')];" +

@@ -25,7 +25,8 @@ public sealed class RepairTests(Browser browser)
         await Assertions.Expect(fixture.Page.Locator(".problems .command code", new() { HasText = Command }))
             .ToBeVisibleAsync();
         await fixture.NavigateAsync($"shards/{shard.Id}");
-        await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Dialog)).ToContainTextAsync(Command);
+        var commands = fixture.Page.GetByRole(AriaRole.Dialog).Locator(".command code", new() { HasText = Command });
+        await Assertions.Expect(commands).ToBeVisibleAsync();
         fixture.BrowserErrors.Should().BeEmpty();
     }
 

@@ -8,6 +8,7 @@ using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.Statuses;
 using Vectron.PlacementDriver.StateMachine.Validation;
 using Vectron.PlacementDriver.StateMachine.Workers;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Answers;
 
@@ -61,7 +62,8 @@ public static class ShardExplainer
         }
 
         sentences.AddRange(ShardLoadDescriber.Describe(snapshot, shard));
-        sentences.AddRange(ShardOutlook.Describe(snapshot, shard, cancellationToken));
+        AdviceText[] outlook = [.. ShardOutlook.Describe(snapshot, shard, cancellationToken)];
+        sentences.AddRange(outlook.Select(sentence => sentence.Text));
         ImmutableArray<Decision> decisions = [];
         if (candidate is not null)
         {
@@ -73,6 +75,7 @@ public static class ShardExplainer
         return new ShardExplanation(shard.Id, snapshot.Revision, sentences.ToImmutable(), decisions)
         {
             OperatorObstacle = OperatorObstacle.Find(snapshot, shard),
+            Commands = AdviceText.Join(" ", outlook).AsTemplate().OtherCommands,
         };
     }
 

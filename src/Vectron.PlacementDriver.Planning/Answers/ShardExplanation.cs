@@ -13,4 +13,7 @@ public sealed record ShardExplanation(
 {
     /// <summary>Why the shard cannot get its move until an operator acts; null if that is not so.</summary>
     public string? OperatorObstacle { get; init; }
+
+    /// <summary>The commands in the sentences that say why the shard waits.</summary>
+    public ImmutableArray<string> Commands { get; init; } = [];
 }

@@ -7,13 +7,14 @@ using Vectron.PlacementDriver.StateMachine.Moves;
 using Vectron.PlacementDriver.StateMachine.Scheduling;
 using Vectron.PlacementDriver.StateMachine.Shards;
 using Vectron.PlacementDriver.StateMachine.SplitMerge;
+using Vectron.PlacementDriver.TextFormats;
 
 namespace Vectron.PlacementDriver.Planning.Answers;
 
 /// <summary>Describes what is wrong with one shard, and what happens to it next.</summary>
 internal static class ShardOutlook
 {
-    public static IEnumerable<string> Describe(
+    public static IEnumerable<AdviceText> Describe(
         PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
         // The checkers need a planning to work on. Any moves that they add to it are discarded.
@@ -21,10 +22,10 @@ internal static class ShardOutlook
         var health = scratchPlanning.Health;
         var violatedCheckers = FindViolatedCheckers(health, shard);
         var problems = violatedCheckers.Select(checker => checker.Summarize(health, [shard.Id]).Problem);
-        var outlook = DescribeFreezeOrOngoingChange(snapshot, shard)
-            ?? DescribePlannedMove(snapshot, shard, cancellationToken)
-            ?? DescribeWhyNoMoveIsPlanned(scratchPlanning, shard, violatedCheckers);
-        return problems.Select(Wording.ToSentence).Concat(outlook);
+        var change = DescribeFreezeOrOngoingChange(snapshot, shard)
+            ?? DescribePlannedMove(snapshot, shard, cancellationToken);
+        var waits = change is null ? DescribeWhyNoMoveIsPlanned(scratchPlanning, shard, violatedCheckers) : [];
+        return [.. problems.Select(Wording.ToSentence), .. change ?? [], .. waits];
     }
 
     /// <summary>Adds the moves that a shard needs to a scratch plan, and returns why the others must wait.</summary>
@@ -191,11 +192,11 @@ internal static class ShardOutlook
         _ => SchedulingKind.Repair,
     };
 
-    private static IEnumerable<string> DescribeWhyNoMoveIsPlanned(
+    private static IEnumerable<AdviceText> DescribeWhyNoMoveIsPlanned(
         MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers) =>
         FindWaits(planning, shard, violatedCheckers)
-            .Select(wait => WaitExplainer.Explain(planning.Snapshot, wait).Text)
-            .Distinct(StringComparer.Ordinal)
+            .Select(wait => WaitExplainer.Explain(planning.Snapshot, wait))
+            .DistinctBy(explanation => explanation.Text, StringComparer.Ordinal)
             .DefaultIfEmpty("No move is due.");
 
     // PlanFix adds a move to the planning, or returns why the shard must wait. Only the waits are of interest here.

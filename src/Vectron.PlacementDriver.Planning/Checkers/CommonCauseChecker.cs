@@ -53,12 +53,12 @@ internal sealed class CommonCauseChecker : ClusterChecker
 
         // If all workers are silent, none is left to repair anything from.
         var mayNeedRepair = runningIds.Length < workerIds.Length && snapshot.Workers.Values.Any(each => each.Healthy);
-        var ifDiskIsGone = mayNeedRepair ? $". {AdviseIfDiskIsGone(context, group)}" : "";
+        var ifDiskIsGone = mayNeedRepair ? ". " + AdviseIfDiskIsGone(context, group) : "";
         return new Violation(severity, problem, advice)
         {
             WorkerIds = [.. workerIds],
             NextStep = $"if {Wording.FormatWorkers(workerIds)} have stopped, start them with their data directories. "
-                + $"If they run, {wait}check {group.WhatToCheck}, but do not restart them{ifDiskIsGone}",
+                + $"If they run, {wait}check {group.WhatToCheck}, but do not restart them" + ifDiskIsGone,
             Essential = "restart none that runs",
             WarnsAgainstRestart = true,
         };

@@ -87,9 +87,9 @@ internal sealed class SilentWorkerChecker : WorkerChecker
         };
     }
 
-    private static string GetNextStep(HealthContext context, Worker worker, string id) =>
+    private static AdviceText GetNextStep(HealthContext context, Worker worker, string id) =>
         $"if it has stopped, start it with its data directory. If it runs, {AdviseIfRunning(worker)}. "
-        + context.Advice.AdviseIfDiskIsGone(worker, id).Text;
+        + context.Advice.AdviseIfDiskIsGone(worker, id);
 
     private static string AdviseIfRunning(Worker worker) => SilenceAdvice.HadManyShardsToStart(worker)
         ? "give it two minutes to start its shards, then check its proxy, but do not restart it"

@@ -36,7 +36,8 @@ internal sealed class UnprovenCopyChecker : ShardChecker
         Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
         var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersInDoubt(context.Snapshot, shard)));
         var workers = Wording.FormatWorkers(workerIds);
-        var advice = "run " + ShellCommand.Of("scrub", shards[0].Collection) + "; a clean scrub shows that the copies are complete";
+        var advice = "run " + ShellCommand.Of("scrub", shards[0].Collection)
+            + "; a clean scrub shows that the copies are complete";
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has an unverified copy", "have unverified copies")} on {workers}: "

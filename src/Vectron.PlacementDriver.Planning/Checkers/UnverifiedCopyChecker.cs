@@ -47,8 +47,8 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
             problem += $"; this concerns {Wording.FormatWorkers(allWorkerIds)}";
         }
 
-        var advice = $"check collection {QuotedText.Whole(firstShard.Collection)} with " + ShellCommand.Template("scrub")
-            + ", then run " + ShellCommand.Of("worker confirm", firstWorkerId);
+        var advice = $"check collection {QuotedText.Whole(firstShard.Collection)} with "
+            + ShellCommand.Template("scrub") + ", then run " + ShellCommand.Of("worker confirm", firstWorkerId);
         return new Violation(Severity.Warning, problem, ScrubAdvice.Adapt(context, shardIds, advice));
     }
 

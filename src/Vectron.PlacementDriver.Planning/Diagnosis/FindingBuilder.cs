@@ -94,6 +94,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
         var degradesCluster = isError || checker.DegradesCluster || violation.DegradesCluster;
         var shards = violation.ShardIds.Select(planning.Snapshot.FindShard).OfType<Shard>();
         var collections = new SortedSet<string>(shards.Select(shard => shard.Collection), StringComparer.Ordinal);
+        var otherTexts = violation.Outlook + violation.NextStep + violation.GroupStep;
         return new Finding(
             checker.Definition.Name,
             violation.Severity,
@@ -106,7 +107,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             violation.Advice.Text)
         {
             Commands = violation.Advice.Commands,
-            OtherCommands = (violation.Advice + (violation.Outlook + violation.GroupStep).AsTemplate()).OtherCommands,
+            OtherCommands = (violation.Advice + otherTexts.AsTemplate()).OtherCommands,
             Collections = [.. collections.Take(MaxListedIds)],
             CollectionCount = collections.Count,
 
@@ -115,7 +116,7 @@ internal sealed class FindingBuilder(MovePlanning planning, string? estimate = n
             Progress = violation.Outlook.Text,
             RelatedWorkerIds = [.. violation.WorkerIds.Skip(MaxListedIds), .. violation.RelatedWorkerIds],
             HasCommonCause = violation.HasCommonCause,
-            NextStep = violation.NextStep,
+            NextStep = violation.NextStep.Text,
             Brief = violation.Brief,
             Essential = violation.Essential,
             GroupProblem = violation.GroupProblem,

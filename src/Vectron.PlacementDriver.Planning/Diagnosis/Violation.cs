@@ -24,7 +24,7 @@ internal sealed record Violation(Severity Severity, string Problem, AdviceText A
     public ImmutableArray<ulong> RelatedWorkerIds { get; init; } = [];
 
     /// <inheritdoc cref="Finding.NextStep"/>
-    public string NextStep { get; init; } = "";
+    public AdviceText NextStep { get; init; } = "";
 
     /// <inheritdoc cref="Finding.Brief"/>
     public string Brief { get; init; } = "";

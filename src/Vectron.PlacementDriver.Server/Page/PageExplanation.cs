@@ -13,6 +13,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Revision">The revision of the state that the explanation is based on.</param>
 /// <param name="Summary">The shard's health, in one sentence.</param>
 /// <param name="Sentences">The sentences that the <c>explain</c> command prints.</param>
+/// <param name="Commands">The commands in those sentences that can be copied.</param>
 /// <param name="Decisions">Each decider's verdict on the requested worker; empty if no worker was given.</param>
 /// <param name="Replicas">The shard's replicas.</param>
 internal sealed record PageExplanation(
@@ -20,6 +21,7 @@ internal sealed record PageExplanation(
     long Revision,
     string Summary,
     IReadOnlyList<string> Sentences,
+    IReadOnlyList<string> Commands,
     IReadOnlyList<PageDecision> Decisions,
     IReadOnlyList<PageReplica> Replicas)
 {
@@ -37,6 +39,7 @@ internal sealed record PageExplanation(
             state.Revision,
             Summarize(shard, tally),
             explanation.Sentences,
+            explanation.Commands,
             [.. explanation.Decisions.Select(PageDecision.Of)],
             [.. shard.Replicas.Select(workerId => DescribeReplica(state, tally, workerId))]);
     }

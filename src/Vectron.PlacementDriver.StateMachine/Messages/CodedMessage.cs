@@ -65,7 +65,8 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     public string ToStringWithWholeNames() => RewordLevel1FreezeReason(EnglishMessages.WholeNamesTable.Render(this));
 
     /// <summary>Converts the message to English text, with the commands that it names.</summary>
-    public AdviceText ToAdvice() => new(ToString(), []) { OtherCommands = [.. EnglishMessages.Table.FindCommands(this)] };
+    public AdviceText ToAdvice() =>
+        new(ToString(), []) { OtherCommands = [.. EnglishMessages.Table.FindCommands(this)] };
 
     /// <summary>Converts the message to text that says what would happen. Plain text stays as it is.</summary>
     public string ToForecast() => ForecastMessages.Table.Render(this);

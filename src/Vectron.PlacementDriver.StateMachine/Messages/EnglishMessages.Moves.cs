@@ -26,7 +26,7 @@ internal static partial class EnglishMessages
 
         // Why a move cannot start, go on or be cancelled.
         (MessageCode.DeciderMoveEndedLately,
-            "a move of shard {1} to worker {0} was given up recently, so it is not retried for {2} min"),
+            "a move of shard {1} to worker {0} was given up recently, so it is not retried for up to {2} min"),
         (MessageCode.DeciderAvoidedAfterFailedStart, "a shard recently failed to start on worker {0}, so other workers are preferred"),
         (MessageCode.ShardNotFound, "shard {0} not found"),
         // For example: "shard 7 has 3 replicas (2 live) and needs exactly 3, all live".

@@ -63,7 +63,7 @@ internal sealed partial class MessageTable
         return Fill(template, message);
     }
 
-    /// <summary>Lists the commands in a message's own words. An argument that only looks like one is left out.</summary>
+    /// <summary>Lists the commands in a message's own words. An argument cannot pass for one.</summary>
     public IEnumerable<string> FindCommands(CodedMessage message)
     {
         var template = message.Code is { } code ? FindTemplate(code) ?? "" : "";

@@ -43,8 +43,9 @@ public sealed class DismissedWorkerTests
             var shard = replication.Current.Shards.Values.Single();
             Apply(new DeclareDiskLost(shard.Replicas.First(id => id != shard.LeaderId)) { Force = true });
 
-            // A new leader waits before it plans by itself.
-            Apply(new StartMoves(MovePlanner.Plan(replication.Current)));
+            // A new leader waits before it plans by itself. A heartbeat may outdate a plan before it is applied.
+            await Eventually.TrueAsync(
+                () => replication.Apply(new StartMoves(MovePlanner.Plan(replication.Current))).IsAccepted);
             await Eventually.TrueAsync(() => run.Tally.RemovedMembers > 0);
             await WaitForHeartbeatsAsync(run);
         });

@@ -25,8 +25,10 @@ public sealed class StoredPropertyTests
         var all = stored.SelectMany(property => GetSettableProperties(property.DeclaringType!));
 
         all.Select(GetName).Except(stored.Select(GetName)).Should().BeEquivalentTo(
-            ["IncomingBackup.Parts", "IncomingBackup.TotalBytes", "Shard.Rare", "HistoryEntry.Remark"],
-            "a backup's parts have lines of their own, Rare backs stored properties, and a query adds Remark");
+            ["IncomingBackup.Parts", "IncomingBackup.TotalBytes", "Shard.Rare", "Worker.NewShardIds",
+                "HistoryEntry.Remark"],
+            "a backup's parts have lines of their own, Rare and NewShardIds back stored properties, "
+            + "and a query adds Remark");
     }
 
     [Fact]

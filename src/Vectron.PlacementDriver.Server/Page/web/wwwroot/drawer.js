@@ -60,7 +60,7 @@ function ShardDetails({ id }) {
       <h3>Health</h3><p>${details.summary}</p>
       <h3>Placement</h3>
       <ul class="findings">${details.sentences.map(message => html`
-        <li key=${message}>${message}</li>`)}</ul>
+        <li key=${message}><${Advice} text=${message} commands=${details.commands} /></li>`)}</ul>
       <h3>Replicas</h3>
       <table><thead><tr><th>Worker</th><th>Place</th><th>Replica</th><th>Copy</th><th>Sees as leader</th></tr></thead><tbody>
         ${details.replicas.map(replica => html`<tr key=${replica.worker}>

@@ -6,6 +6,9 @@ import { Grid, useIsNarrowScreen } from "./virtual.js";
 import { Figure, Meter, Name, SearchField, WorkerStatusBadge } from "./parts.js";
 import { Pools } from "./pools.js";
 
+const SHORT_STATUS_LENGTH = 12;
+const COUNTS_LENGTH = 19;
+
 const NO_WORKERS_TEXT = "No worker has registered yet. Workers register at any node's gRPC address. "
   + "See docs/start/connect.md for real ones, or docs/start/try-it.md for simulated ones.";
 
@@ -36,7 +39,10 @@ function getColumns(rows, isNarrowScreen) {
       <small class="muted">${formatCount(worker.replicas ?? 0, "replica")}, leads ${countLeads(worker)}</small>`}
     </span>`;
   // The addresses get the room that they need before the other columns share the rest.
-  const addressLength = rows.reduce((longest, worker) => Math.max(longest, worker.grpc.length), 0);
+  // So do the counts below them, unless a long status needs that room.
+  const hasLongStatus = rows.some(worker => formatWorkerStatus(worker).length > SHORT_STATUS_LENGTH);
+  const minLength = isNarrowScreen && !hasLongStatus ? COUNTS_LENGTH : 0;
+  const addressLength = rows.reduce((longest, worker) => Math.max(longest, worker.grpc.length), minLength);
   return [
     { key: "id", title: "Worker", width: "minmax(4.5rem, .5fr)", showOnNarrowScreen: true,
       sortValue: worker => worker.id, cell: worker => html`<b>${worker.id}</b>` },
