@@ -36,6 +36,9 @@ public sealed partial class ScheduledBackupTests : IAsyncLifetime
             var worker = new PlacementService.PlacementServiceClient(channel);
             _ = await worker.RegisterWorkerAsync(new RegisterWorkerRequest { GrpcAddress = "localhost:9190", RaftAddress = "localhost:9191" });
             _ = await worker.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
+
+            // The oldest file must lack something, or no other would count as newer.
+            await Eventually.TrueAsync(() => Task.FromResult(ListBackups().Length > 0), () => oldNode.Output);
             _ = await oldNode.Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
             _ = await SendHeartbeatAsync(oldNode);
 

@@ -174,8 +174,13 @@ public sealed class ScrubCommandTests
     [Trait("Category", "Long")]
     public async Task Scrub_OfSearchOnlyWorkers_MarksTheWorkerThatJoinedLate(string distance)
     {
-        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(distance: distance);
+        var time = new SettableTimeProvider(DateTimeOffset.UtcNow);
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(distance: distance, time: time);
         await fixture.Workers.AddSearchOnlyAsync();
+
+        // A search-only worker needs a heartbeat's time to connect to the shards' leaders.
+        time.Advance(TimeSpan.FromSeconds(6));
+        await fixture.Workers.SendHeartbeatsAsync();
         await fixture.Workers.SendHeartbeatsAsync();
         fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
         await fixture.Workers.SendHeartbeatsAsync();

@@ -93,6 +93,16 @@ public sealed class MonitoringTests
             await node.Client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
             await node.Client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "docs" });
         }
+
+        // A pool's disks have metrics only if its workers measure them.
+        var client = cluster.Nodes[0].Client;
+        await client.RegisterWorkerAsync(new RegisterWorkerRequest
+        {
+            GrpcAddress = "127.0.0.1:6201",
+            RaftAddress = "127.0.0.1:7201",
+            DiskBytes = 1L << 36,
+        });
+        await client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1", CpuUsagePercent = 7, DiskUsagePercent = 9 });
     }
 
     private static async Task<ExportedMetrics> ScrapeAsync(ProcessCluster cluster)

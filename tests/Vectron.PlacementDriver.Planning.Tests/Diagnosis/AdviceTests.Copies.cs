@@ -47,9 +47,7 @@ public sealed partial class AdviceTests
         new("scrub-due", "scrub --all", () => Apply(Run(Apply(Written(), new DeclareRestore("")), 1), new LeaveFreeze(Force: true)), fleet => Scrub(Run(fleet, 1))),
         new("scrub-overdue", "scrub --all --follow", () => After(Written(), 2 * DayMs),
             fleet => Scrub(fleet), [FleetKind.Today, FleetKind.Basic]),
-        new("search-only", "run 'vectron-pd scrub'",
-            () => Distrust(Run(Register(Start("a a a"), 4, "a", WorkerCapability.SearchOnly), 1).CreateCollection()),
-            fleet => Scrub(fleet)),
+        new("search-only", "run 'vectron-pd scrub'", WithUncheckedSearchOnlyWorker, fleet => Scrub(fleet)),
         new("replicas-removed", "freeze declare", WithReplicaThatItsGroupRemoved,
             fleet => Apply(Run(Apply(fleet, new DeclareRestore("")), 1), new LeaveFreeze(Force: false)), Extended),
         new("shards-need-write", "write once", WithIdleShardsToDrain,
@@ -178,4 +176,13 @@ public sealed partial class AdviceTests
 
     private static void Confirm(Fleet fleet, ulong workerId) =>
         Apply(fleet, new ConfirmCopies(workerId, fleet.State.Revision, [.. fleet.Shards.Select(shard => new CheckedShard(shard.Id, shard.Epoch))]));
+
+    // The writes begin only once the worker has connected. Otherwise it would be known to have missed some.
+    private Fleet WithUncheckedSearchOnlyWorker()
+    {
+        var fleet = Run(Register(Start("a a a"), 4, "a", WorkerCapability.SearchOnly), 1);
+        fleet.Workers.HasWriteTraffic = false;
+        Run(Distrust(fleet.CreateCollection()), 1).Workers.HasWriteTraffic = true;
+        return Run(fleet, 1);
+    }
 }

@@ -66,7 +66,8 @@ public sealed class ManualMoveTests
         var (cluster, _, source, target) = StartManualMove();
         cluster.Apply(new CancelMove(1));
 
-        cluster.Apply(new MoveReplica(1, source, target)).Message.ToString().Should().Contain("was given up recently, so it is not retried for 10 min");
+        cluster.Apply(new MoveReplica(1, source, target)).Message.ToString()
+            .Should().Contain("was given up recently, so it is not retried for up to 10 min");
     }
 
     [Fact]
