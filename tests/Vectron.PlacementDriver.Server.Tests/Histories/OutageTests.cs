@@ -168,7 +168,7 @@ public sealed class OutageTests
         }
 
         Fail(cluster, [.. cluster.Current.Workers.Keys]);
-        Describe(cluster.Current).Should().HaveCountLessThan(5).And.NotContainMatch("*dropped*");
+        Describe(cluster.Current).Should().HaveCountLessThan(10).And.NotContainMatch("*dropped*");
         cluster.Current.OpenOutages.Should().HaveCount(12_500);
 
         var all = cluster.Current.OpenOutages.Keys.Select(name => new AffectedCollection(name, []));

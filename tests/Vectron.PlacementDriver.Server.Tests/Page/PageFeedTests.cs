@@ -98,8 +98,9 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
 
         var stopTask = Server.StopAsync();
 
-        // One more change may arrive before the stream ends.
-        (await reader.ReadToEndAsync()).Should().Match(rest => rest.Length == 0 || rest.EndsWith("\n\n"), "the stream must not end in the middle of a message");
+        // One more change may begin. The stop may cut it off, so that no stalled browser holds the node up.
+        // EventSource drops such a part.
+        (await reader.ReadToEndAsync()).Should().MatchRegex(@"\A(data: |\z)");
         await stopTask;
     }
 

@@ -300,8 +300,10 @@ internal static class RepeatedCommands
 
     private static void FailSplit(RepeatingCluster cluster)
     {
-        ReportEmptyShards(cluster);
+        cluster.Apply(new UpdateSettings([new SettingValue("gateways_fan_out", 1)]));
         var shard = cluster.Shard;
+        var clean = new ScrubResult(cluster.State.Revision, 10, [], []);
+        cluster.Apply(new RecordScrub([new ScrubbedShard(shard.Id, shard.Epoch, shard.Replicas, [], clean)]));
         var reason = CodedMessage.FromText(string.Concat(CreateTexts(cluster, 4)));
         var start = new ReshapeStart(ReshapeKind.Split, [shard.Id], [shard.Epoch], shard.Id, reason);
         cluster.Apply(new StartReshapes([start]) { TakesBackups = true });
