@@ -181,7 +181,6 @@ public sealed class ScrubCommandTests
         // A search-only worker needs a heartbeat's time to connect to the shards' leaders.
         time.Advance(TimeSpan.FromSeconds(6));
         await fixture.Workers.SendHeartbeatsAsync();
-        await fixture.Workers.SendHeartbeatsAsync();
         fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
         await fixture.Workers.SendHeartbeatsAsync();
         await fixture.Workers.AddSearchOnlyAsync();
